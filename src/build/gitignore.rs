@@ -6,7 +6,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
-use crate::emit::{Artifact, Tree, secret_files, top};
+use crate::emit::{Artifact, Tree, UserFiles, secret_files, top};
 use crate::redact::{check_requests, has_plain_password, in_definitions, metrics_requests};
 use crate::source::Span;
 use crate::store;
@@ -120,35 +120,44 @@ fn require_untracked(
 /// It refuses one that is about to be committed for the first time. One that has been was the user's choice.
 pub(crate) fn own_files(
     system: &System,
+    copied: &UserFiles,
     topology: &Utf8Path,
     world: &dyn World,
     warnings: &mut Vec<String>,
 ) -> Result<(), Vec<Diagnostic>> {
     let real = |path: &String| topology.with_file_name(path).canonicalize_utf8().ok();
-    let paths: BTreeSet<_> = secret_files(system).iter().filter_map(real).collect();
-    let folders: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     let own = repository(topology);
     let home = topology.canonicalize_utf8().map_or_default(|path| path.with_file_name(""));
-    for folder in folders {
+    let mut lists: BTreeMap<Utf8PathBuf, BTreeSet<String>> = BTreeMap::new();
+    for (paths, is_copied) in [(secret_files(system), false), (copied.secret_sources(system), true)] {
+        for path in paths.iter().filter_map(real) {
+            // A list in a folder that is copied would change its containers.
+            let around = home.ancestors().find(|folder| is_copied && path.starts_with(folder));
+            let folder = around.filter(|folder| repository(folder) == repository(&path)).or(path.parent());
+            if let Some((folder, name)) = folder.and_then(|folder| Some((folder, path.strip_prefix(folder).ok()?))) {
+                lists.entry(folder.components().collect()).or_default().insert(name.to_string());
+            }
+        }
+    }
+    for (folder, names) in &lists {
         if repository(folder).is_none() {
             // `git init` may follow.
-            let inside = paths.iter().filter(|path| path.parent() == Some(folder) && path.starts_with(&home));
-            let names: Vec<String> = inside.filter_map(|path| Some(path.file_name()?.to_owned())).collect();
-            if !names.is_empty() {
-                files(folder, &names, world, warnings);
+            if folder.starts_with(&home) {
+                files(folder, &names.iter().cloned().collect::<Vec<_>>(), world, warnings);
             }
             continue;
         }
-        if let Some(name) = git_added(world, folder).iter().find(|name| paths.contains(&folder.join(name))) {
+        if let Some(name) = git_added(world, folder).intersection(names).next() {
             let path = folder.join(name);
             let path = path.as_str().escape_debug();
             let refusal = Diagnostic::new("secret-tracked", format!("git has staged `{path}`, which holds a secret"))
                 .note("the next commit would have it in plain text; nothing was written")
-                .help("run `git rm --cached` on it; hacc then makes git ignore it");
+                .help("run `git rm --cached` on it; hacc then makes git ignore it. To keep it in git, commit it first");
             return Err(vec![refusal]);
         }
-        let untracked = git_files(world, folder, &["--others", "--exclude-standard", "--", ":(glob)*"]);
-        let open: Vec<String> = untracked.into_iter().filter(|name| paths.contains(&folder.join(name))).collect();
+        let literal: Vec<String> = names.iter().map(|name| format!(":(literal){name}")).collect();
+        let options = ["--others", "--exclude-standard", "--"].into_iter().chain(literal.iter().map(String::as_str));
+        let open: Vec<String> = git_files(world, folder, &options.collect::<Vec<_>>()).into_iter().collect();
         if repository(folder) != own {
             warnings.extend(open.iter().map(|name| {
                 let (folder, name) = (folder.as_str().escape_debug(), name.escape_debug());

@@ -201,7 +201,7 @@ fn run<Guard>(
     let had_steps = store::waiting_steps(request.out).is_some();
 
     if request.options.run == store::Run::Real {
-        gitignore::own_files(&checked.system, request.topology, world, &mut built.warnings)?;
+        gitignore::own_files(&checked.system, &inputs.files, request.topology, world, &mut built.warnings)?;
     }
     let private = gitignore::with_secrets(checked, &tree);
     let edited = write::to_overwrite(request, &out, &tree, &facts);

@@ -13,7 +13,9 @@ pub fn read_beside(system: &mut System, world: &dyn World, path: &Utf8Path) {
     system.certificates = certificates(system, base, world);
     crate::emit::read_operations(system, base, world);
     system.native_findings = super::native::findings(system, world, base);
-    system.file_references = super::references::in_files(system, world, base);
+    let copied = crate::emit::UserFiles::read(system, base, true, world).unwrap_or_default();
+    system.file_references = super::references::in_files(system, &copied, world, base);
+    system.dockerfiles = copied.dockerfiles(system);
     let Some(folder) = &system.templates else { return };
     let Ok(files) = world.list(&base.join(&folder.value)) else {
         return system.gaps.push(Gap::new(Part::All, folder.span, "hacc cannot read the folder of the templates"));

@@ -16,7 +16,7 @@ const OPENING: &[u8] = b"${secret:";
 const COMMENTS: [&[u8]; 6] = [b"#", b"//", b";", b"%", b"-- ", b"{#"];
 
 /// All references, one for each line. A build reports the files that cannot be read.
-pub(super) fn in_files(system: &System, world: &dyn World, base: &Utf8Path) -> Vec<FileReference> {
+pub(super) fn in_files(system: &System, copied: &UserFiles, world: &dyn World, base: &Utf8Path) -> Vec<FileReference> {
     let declared: BTreeSet<&[u8]> = system.secrets.values().map(|secret| secret.name.value.as_bytes()).collect();
     let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
     let mut scan = |named: Span, path: &Utf8Path, body: &[u8]| {
@@ -31,7 +31,6 @@ pub(super) fn in_files(system: &System, world: &dyn World, base: &Utf8Path) -> V
             }
         }
     };
-    let copied = UserFiles::read(system, base, true, world).unwrap_or_default();
     for (named, path, body) in copied.all(system) {
         scan(named, &path, body);
     }

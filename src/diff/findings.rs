@@ -50,8 +50,9 @@ pub(super) fn findings<'a>(old: &'a Side, new: &'a Side) -> Findings<'a> {
             if !list.is_empty() && !side.secrets.withheld && new.secrets.changed.is_empty() {
                 without_literals(side, list);
             }
-            // An `allow` may be for a value that this side lacks.
-            if side.secrets.withheld && !side.checked.unsaid.is_empty() {
+            // An `allow` may be for a value or a Dockerfile that this side lacks.
+            let has_dockerfile = [old, new].iter().any(|of| !of.checked.system.dockerfiles.is_empty());
+            if side.secrets.withheld && (has_dockerfile || !side.checked.unsaid.is_empty()) {
                 list.retain(|finding| !UNUSED_ALLOW.has_found(&finding.diagnostic));
             }
             let values = &side.checked.hidden;

@@ -66,7 +66,13 @@ impl Cluster<'_> {
     fn save_secrets(&self, console: &dyn Console) -> Result<(), Failure> {
         let Some(inputs) = &self.target.inputs else { return Ok(()) };
         let mut notes = inputs.kept.warnings(self.target.system());
-        crate::build::gitignore::own_files(self.target.system(), self.request.path, self.reader.world, &mut notes)?;
+        crate::build::gitignore::own_files(
+            self.target.system(),
+            &inputs.files,
+            self.request.path,
+            self.reader.world,
+            &mut notes,
+        )?;
         if inputs.kept.is_changed() {
             crate::build::gitignore::store(&inputs.kept, self.reader.world, &mut notes)?;
             let advice = crate::store::SecretsFile::advice(inputs.kept.is_encrypted());

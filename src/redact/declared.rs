@@ -10,12 +10,14 @@ use crate::secret_scan::names::{
 use crate::source::{Span, Spanned};
 use crate::system::native::Format;
 use crate::system::{
-    MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, Told, VrrpClaim,
+    MetricsCheck, MetricsSource, MetricsStep, OwnClaim, ProxyClaim, Secret, StepClaim, System, VrrpClaim,
 };
 use crate::topology::{Topology, Variable, VariableValue};
 use crate::values::{PolicyValue, Recipe, SecretSource};
 
-use super::{KnownValues, NOT_SHOWN, has_plain_password, is_tried_first, passwords_in_keys};
+use super::{
+    KnownValues, NOT_SHOWN, dockerfile_passwords, forms, has_plain_password, is_tried_first, passwords_in_keys,
+};
 
 /// The places of all secrets in plain text in the topology: no output may show them, and an output folder does not
 /// store them with its topology.
@@ -108,15 +110,15 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
         Recipe::Text(text) => Some(text),
         Recipe::Folder(_) => None,
     });
+    let built = recipes.clone().flat_map(|text| dockerfile_passwords(text).into_iter().map(move |place| &text[place]));
     let requests =
         system.proxies.values().flat_map(check_requests).chain(metrics_requests(system)).map(|(_, text)| text);
     let texts = starts.chain(scripts).chain(messages).chain(pages).chain(recipes).map(String::as_str);
     let sent = requests.flat_map(|text| passwords_in_request(text).into_iter().map(move |place| &text[place]));
     let texts = texts.chain(variables(system).map(|(_, value)| value)).chain(settings);
     let behind = system.users.values().filter_map(|user| behind_name(&user.name.value)).map(|(_, password)| password);
-    let told = system.applications.values().flat_map(|of| &of.own.told).map(|(name, told)| match &told.value {
-        Told::Own(form) | Told::To { form, .. } => (name.value.as_str(), form.as_str()),
-    });
+    let told = system.applications.values().flat_map(|of| &of.own.told);
+    let told = told.flat_map(|(name, told)| forms(&told.value).map(move |form| (name.value.as_str(), form)));
     let parts = told
         .clone()
         .filter(|(name, _)| names_secret(name))
@@ -128,7 +130,14 @@ pub fn in_texts(system: &System) -> impl Iterator<Item = &str> {
     let natives = system.natives.values().flatten().map(|native| native.text.value.as_str());
     let natives = natives.flat_map(|text| super::native_passwords(text).into_iter().map(move |place| &text[place]));
     let keys = system.natives.values().flatten().flat_map(|native| passwords_in_keys(&native.content.entries));
-    within.chain(sent).chain(behind).chain(parts).chain(commands).chain(natives).chain(keys.flat_map(|of| of.forms()))
+    within
+        .chain(built)
+        .chain(sent)
+        .chain(behind)
+        .chain(parts)
+        .chain(commands)
+        .chain(natives)
+        .chain(keys.flat_map(|of| of.forms()))
 }
 
 /// The commands that keepalived runs for a member.

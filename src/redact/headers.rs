@@ -70,7 +70,8 @@ pub(super) fn header_values(line: &str) -> Vec<Range<usize>> {
         let is_fetch = (before(2) == "acl" && n <= 3) || (is_haproxy && matches!(before(1), "{" | "!{"));
         let is_acl = is_fetch && !is_open_fetch(word) && !word.to_ascii_lowercase().contains("(host)");
         let is_compared = (word.contains("($") || before(1) == "(")
-            && ["$http_", "$arg_", "$cookie_"].iter().any(|of| word.contains(of));
+            && (["$http_", "$arg_", "$cookie_"].iter().any(|of| word.contains(of))
+                || (word.contains('$') && super::is_secret_name(word)));
         let is_login = (word.trim_start_matches(['"', '\'']).trim_end_matches('\\') == "AUTH" && n > 0)
             || resembles(word, "secure_link_md5");
         hides |= is_login || is_header || in_request || is_acl || is_compared;

@@ -7,6 +7,7 @@
 //!  ├─ language   which places may hold a secret
 //!  ├─ files      lines of the files of other programs, with file_words and headers
 //!  written   whether a value has a password
+//!  privacy   whether a file of the user is private; `dockerfile` finds what its image would show
 //!  native    passwords in native texts, by their words; `keys` finds them in parsed Compose and Consul
 //!  declared  values of a topology that could be read
 //!  known     values that are available, found in other texts
@@ -18,6 +19,7 @@
 
 mod cover;
 mod declared;
+mod dockerfile;
 mod edited;
 mod emitted;
 mod file_words;
@@ -29,6 +31,7 @@ mod keys;
 mod known;
 mod language;
 mod native;
+mod privacy;
 mod reader;
 mod statements;
 mod stored;
@@ -44,6 +47,7 @@ pub use declared::{
     check_requests, hides_value, in_commands, in_definitions, in_texts, instead_of_names, is_password, literals,
     metrics_requests, named_like_secrets, repeated, vrrp_scripts,
 };
+pub use dockerfile::dockerfile_passwords;
 pub use edited::edited;
 pub use emitted::{ANOTHER, ClearValues, by_name};
 pub use file_words::random_words;
@@ -51,8 +55,9 @@ pub use first_tried::{is_tried_first, looks_generated};
 pub use keys::{KeyPassword, passwords_in_keys};
 pub use known::KnownValues;
 pub use native::{SecretBlock, has_native_password, is_secret_name, native_passwords, without_native_passwords};
+pub use privacy::{Privacy, Protection, file_has_password, looks_secret, privacy};
 pub use statements::{covered, secrets_in, without_passwords, without_secrets};
 pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
-pub use written::{form_has_password, has_plain_password};
+pub use written::{form_has_password, forms, has_plain_password};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

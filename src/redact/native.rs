@@ -15,10 +15,13 @@ use crate::system::native::{Format, Native};
 
 use super::declared::distinctive;
 use super::keys::{Keys, format_of, withheld};
+use super::written::is_written_out;
 use super::{WITHHELD, is_withheld};
 
 /// Words before a secret that do not name one everywhere.
-const BEFORE: [&str; 10] = [
+const BEFORE: [&str; 12] = [
+    "requirepass",
+    "masterauth",
     "auth_pass",
     "insecure-password",
     "encrypt",
@@ -42,7 +45,26 @@ fn is_directive(name: &str) -> bool {
 /// Whether a word of a native line names a secret, such as `$http_x_api_key`.
 pub fn is_secret_name(word: &str) -> bool {
     let name = word.trim_matches(|c: char| !c.is_alphanumeric());
-    names_secret(name) || name.to_ascii_lowercase().contains("authorization") || name == "dynamic-cookie-key"
+    names_secret(name)
+        || name.to_ascii_lowercase().contains("authorization")
+        || name == "dynamic-cookie-key"
+        || (name == "key" && word.contains('$'))
+}
+
+/// The places of the texts with which a line compares a variable for a secret: `if ($token != "…")`.
+fn compared(line: &str) -> Vec<Range<usize>> {
+    let one = |(at, _): (usize, &str)| {
+        let test = line[at + 1..].trim_start();
+        let after = test.strip_prefix('$')?.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
+        let rest = after.trim_start().strip_prefix(['=', '!', '~'])?.trim_start_matches(['=', '~', '*', ' ', '\t']);
+        let quote = rest.chars().next().filter(|c| matches!(c, '"' | '\''));
+        let value = &rest[usize::from(quote.is_some())..];
+        let end = value.find(|c: char| quote.map_or(c == ' ' || c == ')', |quote| c == quote)).unwrap_or(value.len());
+        let start = line.len() - value.len();
+        (is_secret_name(&test[..test.len() - after.len()]) && is_written_out(&value[..end]))
+            .then_some(start..start + end)
+    };
+    line.match_indices('(').filter_map(one).collect()
 }
 
 /// Follows the lines of a text through blocks of secrets: an nginx `map` of a secret variable, and Consul's `tokens`.
@@ -102,7 +124,7 @@ pub fn native_passwords(text: &str) -> Vec<Range<usize>> {
         // The name of such a directive would make a password of its argument.
         let first = line.split_whitespace().next().filter(|word| is_directive(word)).unwrap_or_default();
         let bare = line.replacen(first, &"x".repeat(first.len()), 1);
-        let mut within = [passwords_in(&bare), secrets_within(&bare), block.secret_in(line)].concat();
+        let mut within = [passwords_in(&bare), secrets_within(&bare), block.secret_in(line), compared(line)].concat();
         while let Some(place) = listed.next_if(|place| place.start < start + line.len()) {
             within.push(place.start - start..place.end - start);
         }
@@ -120,7 +142,10 @@ pub fn native_passwords(text: &str) -> Vec<Range<usize>> {
                 continue;
             }
             let name = std::mem::replace(&mut before, word).trim_end_matches(':');
-            let is_syntax = is_json || word.starts_with(['|', '>', '!', '&', '#', '-']) || word.ends_with(':');
+            let is_syntax = is_json
+                || word.starts_with(['|', '>', '!', '&', '#', '-'])
+                || word.ends_with(':')
+                || matches!(word, "=" | "~" | "~*");
             let is_key = line[place.end..].starts_with("\":");
             let has_query = word.contains('?') && !word.contains('$');
             if (is_syntax && !left.ends_with(['"', '\'']) && !word.starts_with("--") && !word.starts_with("-p"))

@@ -226,7 +226,7 @@ impl<'t> Reader<'t> {
         match slot.ty {
             Type::Ref(RefKind::Secret) => self.secrets.contains(said) || said.is_empty(),
             Type::Text if slot.name == "literal" => false,
-            Type::Text if matches!(&*slot.name, "own" | "as") => {
+            Type::Text if matches!(&*slot.name, "own" | "as" | "separator") => {
                 !super::form_has_password(name, said) && !may_have_login(said)
             }
             Type::Text if slot.name == "public-key" => ["age1", "ssh-", "ecdsa-"].iter().any(|of| said.starts_with(of)),

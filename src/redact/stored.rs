@@ -8,7 +8,7 @@ use crate::source::Span;
 use crate::syntax::{Document, Node, Value};
 
 use super::declared::{between_placeholders, distinctive};
-use super::{NOT_SHOWN, form_has_password, names_secret};
+use super::{NOT_SHOWN, dockerfile_passwords, form_has_password, names_secret};
 
 /// Stands for a password in a stored command. No grammar quotes it, so the rest of the command means the same.
 pub const WITHHELD: &str = "_not_shown_";
@@ -64,7 +64,9 @@ pub fn redacted_commands(documents: &[Document]) -> BTreeMap<Span, String> {
             redact(&node.args().collect::<Vec<_>>(), if is_request { passwords_in_request } else { nowhere });
         }
         for prop in node.props() {
-            if matches!(prop.key(), "start" | "script" | "notify" | "own" | "as" | "dockerfile" | "drop" | "path")
+            if prop.key() == "dockerfile" {
+                redact(&[prop.value()], dockerfile_passwords);
+            } else if matches!(prop.key(), "start" | "script" | "notify" | "own" | "as" | "separator" | "drop" | "path")
                 || node.is("notify") && prop.key() == "command"
             {
                 redact(&[prop.value()], if is_secret_form(node, prop.value()) { all_text } else { nowhere });

@@ -28,6 +28,15 @@ pub fn form_has_password(name: &str, form: &str) -> bool {
     filled("").contains(char::is_alphanumeric) && has_plain_password(name, &filled("0"))
 }
 
+/// The texts from which hacc makes the value of a variable. A separator of signs alone holds no password.
+pub fn forms(told: &Told) -> impl Iterator<Item = &str> + Clone {
+    let (form, separator) = match told {
+        Told::Own(form) => (form.as_str(), ""),
+        Told::To { form, separator, .. } => (form.as_str(), separator.as_str()),
+    };
+    std::iter::once(form).chain(separator.contains(char::is_alphanumeric).then_some(separator))
+}
+
 /// A path, an address with a port, or JSON whose `"encrypt"` is a switch and no key in base64.
 fn only_resembles_login(value: &str) -> bool {
     value.starts_with('/')
@@ -36,7 +45,7 @@ fn only_resembles_login(value: &str) -> bool {
 }
 
 /// Whether the text in the place of a password is one: no variable, and no port in a list such as `1@a:9093,2@b:9093`.
-fn is_written_out(text: &str) -> bool {
+pub(super) fn is_written_out(text: &str) -> bool {
     is_secret_itself(text)
         && !text.split([' ', '"', '\'']).any(|word| word.starts_with('$'))
         && !text.split_once([',', ';']).is_some_and(|(port, _)| is_number(port))

@@ -2,7 +2,6 @@
 //! [`redact`](crate::redact), which decides what may be printed.
 
 pub mod commands;
-pub mod files;
 pub mod harmless;
 pub mod names;
 pub mod within;

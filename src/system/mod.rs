@@ -151,6 +151,8 @@ pub struct System {
     pub piece_findings: Vec<Finding>,
     /// The same in the files beside a topology.
     pub file_references: Vec<FileReference>,
+    /// The path and text of each Dockerfile beside a topology, at the place that names its folder.
+    pub dockerfiles: Vec<(Spanned<String>, String)>,
     /// After what the volumes of each node are named.
     pub volume_names: VolumeNames,
     /// How each `service` of a topology is operated.
@@ -345,6 +347,7 @@ impl System {
             unfilled_references: Vec::new(),
             piece_findings: Vec::new(),
             file_references: Vec::new(),
+            dockerfiles: Vec::new(),
             second_logins: Vec::new(),
             released: Vec::new(),
             jobs: Jobs::default(),

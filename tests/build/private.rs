@@ -406,3 +406,101 @@ fn a_report_quotes_no_password_of_a_list() {
     let said = site.run(&["lint", "compose.yml"]);
     assert!(said.out.contains("redis-cli") && !said.out.contains("MadeUp"), "{said:?}");
 }
+
+#[test]
+fn a_dockerfile_is_judged_alike_in_a_folder_and_in_the_topology() {
+    let text = "FROM debian:13\nenv DB_PASSWORD MadeUp1xK9\n";
+    for (properties, inside) in [
+        ("build=\"app\"".to_owned(), ""),
+        (format!("dockerfile={text:?}"), ""),
+        ("image=\"shop/job:1.0\"".to_owned(), r#"native "compose" "build: {context: app}";"#),
+    ] {
+        let topology = format!("{HOST}service \"job\" {properties} {{ node \"job1\"; {inside} }}\n");
+        let site = Site::of(&topology);
+        fs::create_dir(site.path("app")).unwrap();
+        site.write("app/Dockerfile", text);
+        let refused = site.run(&["build"]).err;
+        assert!(refused.contains("error[secret-in-inspect]") && !refused.contains("MadeUp"), "{refused}");
+        assert!(!site.path("out").exists());
+        site.write("topo.kdl", &format!("{topology}allow \"secret-in-inspect\" reason=\"a test\"\n"));
+        assert_private_copy(&site, if properties.starts_with("dockerfile") { "topo.kdl" } else { "app/Dockerfile" });
+    }
+}
+
+/// The password `MadeUp1xK9` of a file reaches neither git, nor other users, nor a comparison, which notices its change.
+#[track_caller]
+fn assert_private_copy(site: &Site, source: &str) {
+    shown(site, "build", 0);
+    shown(site, "diff", 0);
+    assert!(!site.read("out/manifest.json").contains("MadeUp"));
+    for closed in ["out/vm", "out/manifest.json"] {
+        assert_eq!(std::os::unix::fs::MetadataExt::mode(&site.path(closed).metadata().unwrap()) & 0o077, 0, "{closed}");
+    }
+    site.write(source, &site.read(source).replace("MadeUp1", "MadeUp2"));
+    shown(site, "diff --files", 1);
+    staged(site);
+    assert_eq!(git(site, &["grep", "--cached", "-l", "MadeUp", "--", "out"]), "");
+}
+
+#[test]
+fn the_copy_of_a_file_with_a_password_is_private() {
+    for (properties, inside) in [("build=\"app\"", ""), ("image=\"shop/job:1.0\"", "files \"app\";")] {
+        let site = Site::of(&format!("{HOST}service \"job\" {properties} {{ node \"job1\"; {inside} }}\n"));
+        fs::create_dir(site.path("app")).unwrap();
+        site.write("app/Dockerfile", "FROM debian:13\n");
+        site.write("app/config.yml", "db:\n  password: MadeUp1xK9\n");
+        assert_private_copy(&site, "app/config.yml");
+    }
+}
+
+#[test]
+fn git_takes_a_private_source_only_if_the_user_commits_it() {
+    let service = r#"service "job" image="shop/job:1.0" {
+    node "job1"
+    files "config.yml"
+    native "compose" "{env_file: conf/variables, volumes: ['./conf:/conf:ro']}"
+}
+allow "secret-in-inspect" reason="a test"
+"#;
+    for has_repository in [false, true] {
+        let site = Site::of(&format!("{HOST}{service}\n"));
+        fs::create_dir(site.path("conf")).unwrap();
+        for (file, text) in [
+            ("config.yml", "password: MadeUp1xK9\n"),
+            ("conf/variables", "SHOP=MadeUp2xK9\n"),
+            ("conf/db.key", "MadeUp3xK9\n"),
+            ("conf/open.conf", "port 80\n"),
+        ] {
+            site.write(file, text);
+        }
+        if has_repository {
+            git(&site, &["init"]);
+        }
+        assert_eq!(with_git(&site, &["build"]).code, Some(0));
+        assert!(staged(&site).contains("conf/open.conf") && !site.path("conf/.gitignore").exists());
+        assert_eq!(git(&site, &["grep", "--cached", "-l", "MadeUp"]), "");
+        git(&site, &["add", "-f", "conf/variables"]);
+        assert!(with_git(&site, &["build"]).err.contains("git has staged"));
+        git(&site, &["-c", "user.name=a", "-c", "user.email=a@shop.example", "commit", "-m", "a"]);
+        assert_eq!(with_git(&site, &["build"]).code, Some(0));
+    }
+}
+
+#[test]
+fn a_password_in_a_comparison_or_a_separator_is_private() {
+    let separated = r#"service "db" image="shop/db:1.0" { node "db1"; node "db2"; port "sql" 5432; attach "n"; }
+network "n" on="vm" subnet="172.30.8.0/24"
+service "job" image="shop/job:1.0" { node "job1"; attach "n"; env "DB" to="db/sql" separator=";password=MadeUp1xK9;"; }"#;
+    let site = Site::of(&format!("{HOST}{separated}\n"));
+    assert!(site.run(&["build"]).err.contains("error[secret-in-inspect]"));
+    site.write("topo.kdl", &format!("{HOST}{separated}\nallow \"secret-in-inspect\" reason=\"a test\"\n"));
+    assert_private_copy(&site, "topo.kdl");
+    for test in [r#"$key != "MadeUp""#, "$http_x_api_key = MadeUp", " $token ~* 'MadeUp' "] {
+        let line = format!("if ({test}) {{ return 403; }}");
+        let stored = hacc::redact::without_native_passwords("location", &line);
+        assert!(stored.starts_with(&line[..line.find("MadeUp").unwrap()]) && !stored.contains("MadeUp"), "{stored}");
+    }
+    for test in [r#"$token = """#, "$token != $arg_token", "$cache_key = orders"] {
+        assert!(hacc::redact::native_passwords(&format!("if ({test}) {{ return 403; }}")).is_empty(), "{test}");
+    }
+}

@@ -37,12 +37,13 @@ pub(super) const PARAGRAPHS: &[(&str, &[&str])] = &[
             "It also writes beside the topology. Commit `topo.lock`, which has the addresses, ports and names that \
              hacc chose. Back up `topo.secrets`, and never commit it. With recipients, the secrets are in \
              `topo.secrets.enc` instead, which you can commit.",
-            "hacc lists each file with secrets in a block of its own in `.gitignore`, also your keys of `tls` and \
-             the files of `secret file=`. It refuses to write secrets into a file that git tracks without a filter \
-             such as git-crypt. Run `git rm --cached` on that file, and replace secrets that were pushed.",
-            "A password in a variable or command of the topology counts as a secret if hacc recognises it. hacc then \
-             closes the folder of that host to other users. If root builds in a folder of another user, the new \
-             files belong to that user.",
+            "hacc lists each file with secrets in a block of its own in `.gitignore`. That includes your keys, each \
+             `env_file`, and a file with a password that the topology names itself. To keep one of yours in git, \
+             commit it with `git add -f`. hacc writes no secret into a file that git tracks without a filter such as \
+             git-crypt.",
+            "A password in the topology or in a copied file counts as a secret if hacc recognises it. hacc then closes \
+             that host's folder and `manifest.json` to other users. If root builds in a folder of another user, the \
+             new files belong to that user.",
             "`--dry-run` can pass where a build fails. It accepts secrets, certificates, error pages and other files \
              of yours that are missing or unusable. `--check` tests them as a build does.",
             "`--format json` has `diagnostics` and `summary` as in the JSON of `hacc lint`, without possible \

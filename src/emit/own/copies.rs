@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::diagnostic::Diagnostic;
 use crate::emit::{Artifact, Keep, rule};
-use crate::secret_scan::files::Privacy;
+use crate::redact::Privacy;
 use crate::system::System;
 use crate::system::native::{LocalFile, Usage};
 

@@ -10,9 +10,9 @@ use sha2::{Digest as _, Sha256};
 use crate::diagnostic::Diagnostic;
 use crate::digest;
 use crate::emit::Artifact;
-use crate::secret_scan::files::Privacy;
+use crate::redact::{Privacy, dockerfile_passwords};
 use crate::source::{Span, Spanned};
-use crate::system::native::Usage;
+use crate::system::native::{Entry, Usage};
 use crate::system::{FilesClaim, OwnClaim, System};
 use crate::values::{MANIFEST_START, Recipe, is_manifest};
 use crate::world::{World, plain, why};
@@ -46,7 +46,7 @@ pub struct UserFiles {
     left_out: BTreeSet<Utf8PathBuf>,
     /// Those of native Compose keys. A single file has an empty name.
     pub(super) native: BTreeMap<String, Vec<Named>>,
-    /// By path and name, of those that are not open.
+    /// By path and name, once they are classified.
     pub(super) privacy: BTreeMap<[String; 2], Privacy>,
 }
 
@@ -139,6 +139,32 @@ impl UserFiles {
             }
         }
         all
+    }
+
+    /// The Dockerfiles of the folders from which images are built: the path at the place that names the folder, and the text.
+    pub(crate) fn dockerfiles(&self, system: &System) -> Vec<(Spanned<String>, String)> {
+        let mut found = BTreeMap::new();
+        let mut add = |at: Span, folder: &str, name: &str, files: Option<&Vec<Named>>| {
+            if let Some((_, body)) =
+                files.into_iter().flatten().find(|(file, _)| *file == plain(name.as_ref()).as_str())
+            {
+                let path = plain(&Utf8Path::new(folder).join(name)).into_string();
+                found.insert((at, path), String::from_utf8_lossy(body).into_owned());
+            }
+        };
+        for recipe in system.applications.values().filter_map(|claim| claim.own.recipe.as_ref()) {
+            if let Recipe::Folder(folder) = &recipe.value {
+                add(recipe.span, folder, "Dockerfile", self.by_path.get(folder));
+            }
+        }
+        for content in system.natives.values().flatten().map(|native| &native.content) {
+            let chosen = content.entries.iter().find(|entry| entry.key == "build").and_then(|of| of.get("dockerfile"));
+            let name = chosen.map_or("Dockerfile", Entry::text);
+            for file in content.files.iter().filter(|file| file.usage == Usage::Build) {
+                add(file.path.span, &file.path.value, name, self.native.get(&file.path.value));
+            }
+        }
+        found.into_iter().map(|((at, path), text)| (Spanned::new(path, at), text)).collect()
     }
 
     /// Reports two files with one place in the container, and a folder for an image without a Dockerfile.
@@ -288,15 +314,15 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
         }
         let hosts: BTreeSet<&str> =
             component.units.iter().map(|unit| system.hosts[system.units[*unit].host].name.value.as_str()).collect();
-        for host in hosts {
-            if let Some(of) = &claim.own.recipe {
-                for (file, body) in recipe(&of.value, files) {
-                    let privacy = match &of.value {
-                        Recipe::Folder(folder) => files.privacy_of(folder, &file, &body),
-                        Recipe::Text(_) => Privacy::Open,
-                    };
-                    add(of.span, format!("{host}/images/{name}/{file}"), body, &from, "docker/image", privacy);
-                }
+        let Some(of) = &claim.own.recipe else { continue };
+        for (file, body) in recipe(&of.value, files) {
+            let privacy = match &of.value {
+                Recipe::Folder(folder) => files.privacy_of(folder, &file, &body),
+                Recipe::Text(text) if dockerfile_passwords(text).is_empty() => Privacy::Open,
+                Recipe::Text(_) => Privacy::Withheld,
+            };
+            for host in &hosts {
+                add(of.span, format!("{host}/images/{name}/{file}"), Arc::clone(&body), &from, "docker/image", privacy);
             }
         }
     }

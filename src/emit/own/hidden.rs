@@ -3,11 +3,11 @@
 use super::files::{UserFiles, recipe};
 use crate::diagnostic::Diagnostic;
 use crate::readers::dockerfile::{self, Keyword};
-use crate::redact::{form_has_password, is_password};
+use crate::redact::{form_has_password, forms, is_password};
 use crate::schema::clipped;
 use crate::source::{SourceMap, Span, Spanned};
 use crate::system::native::Format;
-use crate::system::{ApplicationClaim, System, Told};
+use crate::system::{ApplicationClaim, System};
 
 const VISIBLE: &str = "or remove hide-secrets=, and write allow \"secret-in-inspect\" reason=\"…\"";
 
@@ -74,9 +74,9 @@ pub(super) fn private_variables(claim: &ApplicationClaim) -> Vec<&Spanned<String
         value.secret().is_some() || (hides && value.known().is_some_and(|text| is_password(&name.value, text)))
     });
     let told = own.told.iter().filter(|(name, told)| {
-        let (name, Told::Own(form) | Told::To { form, .. }) = (name.value.as_str(), &told.value);
+        let name = name.value.as_str();
         let is_live = own.live_variables().any(|live| live == name);
-        is_live || (hides && (is_password(name, form) || form_has_password(name, form)))
+        is_live || (hides && forms(&told.value).any(|form| is_password(name, form) || form_has_password(name, form)))
     });
     let names = written.map(|(name, _)| name).chain(told.map(|(name, _)| name));
     names.filter(|name| !own.is_configured(&name.value)).collect()

@@ -6,10 +6,11 @@ use std::io;
 use camino::Utf8Path;
 
 use crate::diagnostic::Diagnostic;
-use crate::secret_scan::files::{Privacy, Protection, privacy};
+use crate::redact::{Privacy, Protection, file_has_password, looks_secret, privacy};
 use crate::secrets::SecretValue;
 use crate::source::Spanned;
 use crate::system::System;
+use crate::system::native::Usage;
 use crate::values::{Part, Recipe, SecretSource};
 use crate::world::{World, git_files, plain};
 
@@ -56,9 +57,7 @@ impl UserFiles {
                 };
                 let found = privacy(written.as_str(), body, kept);
                 let found = if declared.contains(&place) { Privacy::Private } else { found };
-                if found != Privacy::Open {
-                    self.privacy.insert([path.clone(), name.clone()], found);
-                }
+                self.privacy.insert([path.clone(), name.clone()], found);
             }
         }
     }
@@ -70,6 +69,22 @@ impl UserFiles {
             None if crate::pieces::files(path).is_some() => Privacy::Open,
             None => privacy(if name.is_empty() { path } else { name }, body, Protection::default()),
         }
+    }
+
+    /// The paths of the copied files that git must not take unasked. One of a folder that only has a password among other things is
+    /// left to the user, like the topology: another checkout would build without it, and report nothing.
+    pub(crate) fn secret_sources(&self, system: &System) -> BTreeSet<String> {
+        let variables = super::copies::named(system).filter(|(_, file)| file.usage == Usage::Variables);
+        let mut found: BTreeSet<String> = variables.map(|(_, file)| file.path.value.clone()).collect();
+        for (path, files) in self.by_path.iter().chain(&self.native) {
+            for (name, body) in files.iter().filter(|(name, body)| self.privacy_of(path, name, body) != Privacy::Open) {
+                let file = source(path, name, files).into_string();
+                if looks_secret(&file, body) || (file == *path && file_has_password(&file, body)) {
+                    found.insert(file);
+                }
+            }
+        }
+        found
     }
 
     /// An error for each private file that `files` or `build=` would copy. A copy for the user of any image has to be readable by all.
@@ -103,7 +118,7 @@ impl UserFiles {
                         .note(format!(
                             "{note}. It holds a secret of the topology, other users cannot read it, or it looks like a secret and git does not track it"
                         ))
-                        .help(format!("{help}. If it holds no secret, let all users read it, and add it to git"))
+                        .help(format!("{help}. If it holds no secret, let all users read it, and commit it"))
                 }));
             }
         }

@@ -1,7 +1,7 @@
 use sha2::{Digest as _, Sha256};
 
 use crate::digest::hex;
-use crate::redact::{NOT_SHOWN, is_withheld};
+use crate::redact::{NOT_SHOWN, dockerfile_passwords, is_withheld};
 use crate::system::{ApplicationClaim, OwnClaim, Told};
 use crate::values::Recipe;
 
@@ -39,8 +39,10 @@ impl<'a> Painter<'a, '_> {
         if let Some(recipe) = &own.recipe {
             let said = match &recipe.value {
                 Recipe::Folder(folder) => FactValue::Text(folder),
-                Recipe::Text(text) if is_withheld(text) => FactValue::Text(NOT_SHOWN),
-                // It may name a password.
+                Recipe::Text(text) if is_withheld(text) || !dockerfile_passwords(text).is_empty() => {
+                    FactValue::Text(NOT_SHOWN)
+                }
+                // It may name a password that hacc does not recognise.
                 Recipe::Text(text) => FactValue::Owned(format!("the Dockerfile {}", &hex(&Sha256::digest(text))[..8])),
             };
             thing.tell("built from", said, recipe.span, Grade::Written);

@@ -1,11 +1,13 @@
 use std::collections::BTreeSet;
 
 use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
-use crate::redact::{form_has_password, has_plain_password, in_commands, passwords_in_keys};
+use crate::redact::{
+    dockerfile_passwords, form_has_password, forms, has_plain_password, in_commands, passwords_in_keys,
+};
 use crate::schema::clipped;
 use crate::source::Span;
 use crate::system::native::Format;
-use crate::system::{ApplicationClaim, System, Told};
+use crate::system::{ApplicationClaim, System};
 use crate::values::Recipe;
 
 /// A secret becomes a setting of a container. The cluster works, so `lint` passes, but a build needs consent.
@@ -59,11 +61,9 @@ fn secret_variables(claim: &ApplicationClaim) -> BTreeSet<(Span, &str)> {
     let written = claim.env.iter().chain(&claim.own.url_secrets).filter(|(name, value)| {
         value.secret().is_some() || value.known().is_some_and(|text| has_plain_password(&name.value, text))
     });
-    let forms = claim.own.told.iter().filter(|(name, told)| {
-        let (Told::Own(form) | Told::To { form, .. }) = &told.value;
-        form_has_password(&name.value, form)
-    });
-    let names = written.map(|(name, _)| name).chain(forms.map(|(name, _)| name));
+    let told = claim.own.told.iter();
+    let told = told.filter(|(name, told)| forms(&told.value).any(|form| form_has_password(&name.value, form)));
+    let names = written.map(|(name, _)| name).chain(told.map(|(name, _)| name));
     names.filter(|name| !claim.own.is_configured(&name.value)).map(|name| (name.span, name.value.as_str())).collect()
 }
 
@@ -83,19 +83,23 @@ fn commands(claim: &ApplicationClaim, sink: &mut Sink) {
     }
 }
 
-/// Passwords in those lines of a `dockerfile=` that become settings of each container.
+/// Passwords in a `dockerfile=`, and in the Dockerfile of a folder. A line of that is not quoted, because the file is private.
 fn dockerfiles(system: &System, sink: &mut Sink) {
-    const SETTINGS: [&str; 5] = ["CMD", "ENTRYPOINT", "ENV", "HEALTHCHECK", "LABEL"];
-    let shows = |line: &str| {
-        let (word, rest) = line.trim_start().split_once(char::is_whitespace).unwrap_or_default();
-        SETTINGS.iter().any(|setting| word.eq_ignore_ascii_case(setting)) && has_plain_password("", rest)
-    };
-    let recipes = system.applications.values().filter_map(|claim| claim.own.recipe.as_ref());
-    let found =
-        recipes.filter(|of| matches!(&of.value, Recipe::Text(text) if text.replace("\\\n", " ").lines().any(shows)));
-    for at in found.map(|recipe| recipe.span).collect::<BTreeSet<_>>() {
-        sink.finding("`docker inspect` would show the password in a Dockerfile")
-            .label(at, "in a setting of the image")
+    let mut found = BTreeSet::new();
+    for recipe in system.applications.values().filter_map(|claim| claim.own.recipe.as_ref()) {
+        if matches!(&recipe.value, Recipe::Text(text) if !dockerfile_passwords(text).is_empty()) {
+            found.insert((recipe.span, "a Dockerfile".to_owned()));
+        }
+    }
+    for (path, text) in &system.dockerfiles {
+        if let Some(first) = dockerfile_passwords(text).first() {
+            let line = text[..first.start].matches('\n').count() + 1;
+            found.insert((path.span, format!("line {line} of `{}`", path.value.escape_debug())));
+        }
+    }
+    for (at, place) in found {
+        sink.finding(format!("`docker inspect` or `docker history` would show the password in {place}"))
+            .label(at, "anyone who gets the image can read it")
             .note(NOTE)
             .help(format!("write `env` with secret= and hide-secrets=#true, or {ACCEPT}"))
             .emit();
@@ -115,11 +119,19 @@ fn natives(system: &System, sink: &mut Sink) {
     }
 }
 
-/// Passwords in plain text in keys of Compose, and files of variables. A rule reads no files, and these may exist only
-/// on the host.
+/// Passwords in plain text in keys of Compose, and files of variables. These may exist only on the host.
 fn plain_natives(system: &System, sink: &mut Sink) {
-    const SETTINGS: [&str; 8] =
-        ["annotations", "command", "driver_opts", "entrypoint", "environment", "healthcheck", "labels", "logging"];
+    const SETTINGS: [&str; 9] = [
+        "annotations",
+        "build",
+        "command",
+        "driver_opts",
+        "entrypoint",
+        "environment",
+        "healthcheck",
+        "labels",
+        "logging",
+    ];
     let compose = system.natives.values().flatten().filter(|native| native.format == Format::Compose);
     let (mut passwords, mut files) = (BTreeSet::new(), BTreeSet::new());
     // A text with a declared secret has its finding already.
