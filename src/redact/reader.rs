@@ -173,7 +173,12 @@ impl<'t> Reader<'t> {
         // A password can be a word of its own, after its option.
         for run in tokens.split(|token| token.kind != Kind::Quoted) {
             let words: Vec<&str> = run.iter().map(|token| bare(&text[token.start..token.end])).collect();
-            for (n, place) in passwords_in_words(&words).into_iter().filter(|_| first != "native") {
+            // In a Dockerfile, a blank is enough between name and value. Its key may be misspelt.
+            let recipes = words.iter().enumerate().filter(|(_, word)| word.to_ascii_lowercase().contains("env "));
+            let built = recipes.flat_map(|(n, word)| {
+                super::dockerfile_passwords(&word.replace("\\n", " \n")).into_iter().map(move |place| (n, place))
+            });
+            for (n, place) in passwords_in_words(&words).into_iter().chain(built).filter(|_| first != "native") {
                 let start = run[n].start + text[run[n].start..run[n].end].find(words[n]).unwrap_or_default();
                 self.hide(source, start + place.start, start + place.end, around.comment);
             }

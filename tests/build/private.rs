@@ -422,6 +422,8 @@ fn a_dockerfile_is_judged_alike_in_a_folder_and_in_the_topology() {
         let refused = site.run(&["build"]).err;
         assert!(refused.contains("error[secret-in-inspect]") && !refused.contains("MadeUp"), "{refused}");
         assert!(!site.path("out").exists());
+        site.write("topo.kdl", &topology.replace("MadeUp1xK9", "tulip"));
+        assert!(!site.run(&["build"]).err.contains("tulip"));
         site.write("topo.kdl", &format!("{topology}allow \"secret-in-inspect\" reason=\"a test\"\n"));
         assert_private_copy(&site, if properties.starts_with("dockerfile") { "topo.kdl" } else { "app/Dockerfile" });
     }
