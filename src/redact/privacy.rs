@@ -73,24 +73,23 @@ pub fn file_has_password(path: &str, content: &[u8]) -> bool {
         return true;
     }
     let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
-    let is_code = ending != "sh" && CODE.split(' ').any(|listed| listed == ending);
+    let is_script = ending == "sh" || text.starts_with("#!/bin/");
+    let is_code = !is_script && CODE.split(' ').any(|listed| listed == ending);
+    let has_one = |line: &str| {
+        let mut places = passwords_in(line);
+        if is_code {
+            places.retain(|place| line[..place.start].ends_with(['"', '\'']));
+        } else if !is_script && !line.trim_start().starts_with(['#', ';', '/', '*']) {
+            // In a setting, a blank is enough between name and value.
+            places.extend(native_passwords(line));
+        }
+        has_password(line) || places.into_iter().any(|place| is_written_out(&line[place]))
+    };
     let lower = text.to_ascii_lowercase();
     let mut lines = text.lines().zip(lower.lines()).filter(|(_, lower)| HINTS.iter().any(|hint| lower.contains(hint)));
-    lines.any(|(line, _)| match ending {
-        "xml" => line_has_password(&line.replace("</", " /").replace('>', "="), false),
-        _ => line_has_password(line, is_code),
-    })
-}
-
-fn line_has_password(line: &str, is_code: bool) -> bool {
-    let mut places = passwords_in(line);
-    if is_code {
-        places.retain(|place| line[..place.start].ends_with(['"', '\'']));
-    } else if !line.trim_start().starts_with(['#', ';', '/', '*']) {
-        // In a setting, a blank is enough between name and value.
-        places.extend(native_passwords(line));
-    }
-    has_password(line) || places.into_iter().any(|place| is_written_out(&line[place]))
+    lines.any(
+        |(line, _)| if ending == "xml" { has_one(&line.replace("</", " /").replace('>', "=")) } else { has_one(line) },
+    )
 }
 
 fn is_named_like_secret(path: &str) -> bool {

@@ -39,7 +39,7 @@ pub(in crate::emit) fn copies(system: &System, files: &UserFiles) -> Result<Vec<
                 artifact.mode = 0o755;
             }
             let privacy = files.privacy_of(&file.path.value, name, body);
-            artifact.is_withheld = privacy != Privacy::Open;
+            artifact.is_withheld = privacy != Privacy::Open || file.usage == Usage::Variables;
             if privacy == Privacy::Private {
                 artifact.mode &= 0o700;
             }

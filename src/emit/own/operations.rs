@@ -10,6 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::emit::templates::LARGEST;
 use crate::emit::vip::script_path;
 use crate::emit::{Artifact, rule};
+use crate::redact::file_has_password;
 use crate::source::BYTE_ORDER_MARK;
 use crate::system::{Id, OperationKind, System, Unit, Vip};
 use crate::world::{World, plain};
@@ -123,12 +124,14 @@ pub(in crate::emit) fn scripts(system: &System) -> Vec<Artifact> {
         for kind in OperationKind::ALL.into_iter().filter(|kind| *kind != OperationKind::Runbook) {
             let Some(text) = operations.text(kind) else { continue };
             let body: std::sync::Arc<[u8]> = text.as_bytes().into();
+            let source = operations.files.get(&kind).map_or("", |file| file.path.value.as_str());
+            let is_withheld = crate::pieces::file(source).is_none() && file_has_password("script.sh", &body);
             for unit in &component.units {
                 // Other files of the node report a name that cannot be a folder.
                 let artifact = Artifact::new(path(system, &system.units[*unit], kind), body.clone(), from.as_str());
                 made.extend(artifact.map(|artifact| {
                     let mut artifact = artifact.with_apply(rule(SCRIPT).apply);
-                    artifact.template = SCRIPT;
+                    (artifact.template, artifact.is_withheld) = (SCRIPT, is_withheld);
                     artifact
                 }));
             }

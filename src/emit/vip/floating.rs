@@ -125,14 +125,17 @@ pub(in crate::emit) fn move_scripts(system: &System) -> Vec<Artifact> {
     for vip in system.vips.values() {
         let Some(text) = vip.floating.as_ref().and_then(|of| of.script.text.as_ref()) else { continue };
         let (component, body) = (&system.components[vip.component], std::sync::Arc::<[u8]>::from(text.as_bytes()));
+        let is_withheld = crate::redact::file_has_password("script.sh", &body);
         for unit in &component.units {
+            // With packages, no closed folder is around it. Root runs it.
+            let mode = if is_withheld && system.is_packaged(*unit) { 0o700 } else { 0o755 };
             let from =
                 format!("{}/{}/{}", component.program.word(), component.name.value, system.units[*unit].name.value);
             // Other files of the node report a name that cannot be a folder.
             let artifact = Artifact::new(script_path(system, vip, *unit), body.clone(), from.as_str());
             made.extend(artifact.map(|artifact| {
-                let mut artifact = artifact.with_mode(0o755).with_apply(rule(MOVE_SCRIPT).apply);
-                artifact.template = MOVE_SCRIPT;
+                let mut artifact = artifact.with_mode(mode).with_apply(rule(MOVE_SCRIPT).apply);
+                (artifact.template, artifact.is_withheld) = (MOVE_SCRIPT, is_withheld);
                 artifact
             }));
         }
