@@ -31,6 +31,7 @@ impl<'a> Renderer<'a> {
         })?;
         artifact.mode = draft.mode;
         artifact.secret = draft.secret;
+        artifact.is_withheld = self.templates.has_password(draft.template);
         artifact.keep = draft.keep;
         artifact.apply = draft.apply;
         artifact.template = draft.template;

@@ -506,3 +506,22 @@ service "job" image="shop/job:1.0" { node "job1"; attach "n"; env "DB" to="db/sq
         assert!(hacc::redact::native_passwords(&format!("if ({test}) {{ return 403; }}")).is_empty(), "{test}");
     }
 }
+
+#[test]
+fn a_password_in_a_template_or_a_script_is_private() {
+    let proxy = r#"haproxy "lb" version="3.2.26" { node "lb1"; listen "a" port=80 to="192.168.10.31:80"; }"#;
+    let site = Site::of(&format!("{HOST}templates \"own\"\n{proxy}\n"));
+    fs::create_dir_all(site.path("own/haproxy")).unwrap();
+    let standard = include_str!("../../stdlib/templates/haproxy/haproxy.cfg.j2");
+    let template = "own/haproxy/haproxy.cfg.j2";
+    site.write(template, standard);
+    assert_eq!(site.build()["manifest.json"].mode, 0o644);
+    site.write(template, &format!("{standard}userlist admins\n    user ann insecure-password MadeUp1xK9\n"));
+    site.build();
+    assert!(!staged(&site).contains("out/vm/lb1/haproxy.cfg") && site.path("out/vm/lb1/haproxy.cfg").exists());
+
+    let site =
+        Site::of(&format!("{HOST}service \"db\" image=\"shop/db:1.0\" {{ node \"db1\"; backup \"save.sh\"; }}\n"));
+    site.write("save.sh", "mysqldump -pMadeUp1xK9 shop\n");
+    assert_private_copy(&site, "save.sh");
+}

@@ -149,6 +149,13 @@ impl Templates {
         self.texts.iter().map(|(name, text)| (name.as_str(), text.as_str()))
     }
 
+    /// Whether the user wrote a password into a template. hacc's own lines have none.
+    pub(super) fn has_password(&self, name: &str) -> bool {
+        let Some((text, own)) = self.texts.get(name).zip(catalogue::find(name)) else { return false };
+        let added: String = text.split_inclusive('\n').filter(|line| !own.text.contains(line.trim())).collect();
+        crate::redact::file_has_password(if own.text.starts_with("#!") { "script.sh" } else { name }, added.as_bytes())
+    }
+
     /// Fills a template; `span` is the declaration for which it is filled.
     pub(super) fn render(&self, name: &'static str, context: &Value, span: Span) -> Result<String, Diagnostic> {
         let text = self.engine.get_template(name).and_then(|template| template.render(context));
