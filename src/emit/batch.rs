@@ -39,7 +39,7 @@ pub(super) fn render<T: Sync>(
     let render_batch = |batch: &[T]| {
         let mut output = Output::default();
         let mut emitter = Emitter::new(tables);
-        let mut renderer = Renderer::new(templates);
+        let mut renderer = Renderer::new(templates, &tables.packaged);
         let mut drafts = Vec::new();
         for one in batch {
             draft(&mut emitter, &mut drafts, &mut output.services, one);

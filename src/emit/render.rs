@@ -1,3 +1,4 @@
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
@@ -6,18 +7,20 @@ use crate::diagnostic::Diagnostic;
 
 use super::draft::Draft;
 use super::templates::Templates;
-use super::{Artifact, Body, Clash};
+use super::{Artifact, Body, Clash, packages, top};
 
 /// Fills the templates of drafts, one after the other.
 pub(super) struct Renderer<'a> {
     templates: &'a Templates,
+    /// The hosts with packages.
+    packaged: &'a BTreeSet<&'a str>,
     /// The last texts of each template that were like no other: the next ones are mostly like one of them.
     bases: FxHashMap<&'static str, Vec<Arc<[u8]>>>,
 }
 
 impl<'a> Renderer<'a> {
-    pub(super) fn new(templates: &'a Templates) -> Self {
-        Self { templates, bases: FxHashMap::default() }
+    pub(super) fn new(templates: &'a Templates, packaged: &'a BTreeSet<&'a str>) -> Self {
+        Self { templates, packaged, bases: FxHashMap::default() }
     }
 
     /// The file of a draft.
@@ -32,6 +35,9 @@ impl<'a> Renderer<'a> {
         artifact.mode = draft.mode;
         artifact.secret = draft.secret;
         artifact.is_withheld = self.templates.has_password(draft.template);
+        if artifact.is_withheld && self.packaged.contains(top(&path)) {
+            artifact.mode = packages::private_mode(draft.template, draft.mode, draft.span)?;
+        }
         artifact.keep = draft.keep;
         artifact.apply = draft.apply;
         artifact.template = draft.template;

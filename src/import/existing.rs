@@ -255,7 +255,7 @@ impl Existing {
     fn tested(&self, system: &System, sources: &SourceMap, releases: &BTreeMap<Program, Version>) -> Outcome {
         let mut imported = shortest(system, releases, &self.kept);
         imported.remarks.differences.extend(super::apart::remarks(&self.adopted, system));
-        imported.text = weak::allowed(imported.text, &mut imported.remarks);
+        imported.text = weak::allowed(imported.text, &self.adopted.folder, &mut imported.remarks);
         let mut remarks = Remarks { to_check: Vec::from_iter(self.choice.clone()), differences: Vec::new() };
         for more in [&imported.remarks, &self.remarks, &self.kept.remarks] {
             remarks.add(more);

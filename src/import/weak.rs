@@ -6,8 +6,11 @@ use super::Remarks;
 use super::fit::{checked, innermost};
 use super::node::laid_out;
 use crate::lint::{Category, Level, category};
+use crate::readers::folder::{Folder, Tree};
+use crate::redact::dockerfile_passwords;
 use crate::source::SourceMap;
 use crate::syntax;
+use crate::system::native::Usage;
 
 const REASON: &str = "imported from the existing cluster: change it after the move";
 
@@ -19,8 +22,8 @@ pub(super) fn is_accepted(rule: &str) -> bool {
     category(rule) == Some(Category::WeakLogin) || rule == VISIBLE
 }
 
-/// The text with an `allow` in each node whose password would stop a build.
-pub(super) fn allowed(text: String, remarks: &mut Remarks) -> String {
+/// The text with an `allow` in each node whose password would stop a build. `folder` has the Dockerfiles that it names.
+pub(super) fn allowed(text: String, folder: &Folder, remarks: &mut Remarks) -> String {
     let mut sources = SourceMap::new();
     let (Ok(checked), Some(id)) = (checked(&text), sources.add("topo.kdl", text.as_str())) else { return text };
     let (document, _) = syntax::read(sources.get(id));
@@ -51,7 +54,11 @@ pub(super) fn allowed(text: String, remarks: &mut Remarks) -> String {
         ));
     }
     new += &text[done..];
-    if !visible.is_empty() {
+    let mut named = checked.system.natives.values().flatten().flat_map(|native| &native.content.files);
+    let mut recipes = folder.files.iter().filter(|file| matches!(file.tree, Tree::Dockerfile(_)));
+    let is_in_image = named.any(|file| file.usage == Usage::Build)
+        && recipes.any(|file| !dockerfile_passwords(&file.text).is_empty());
+    if is_in_image || !visible.is_empty() {
         new.extend(["\nallow \"", VISIBLE, "\" reason=\"as in the existing cluster\"\n"]);
     }
     laid_out(new)

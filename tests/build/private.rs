@@ -525,3 +525,31 @@ fn a_password_in_a_template_or_a_script_is_private() {
     site.write("save.sh", "mysqldump -pMadeUp1xK9 shop\n");
     assert_private_copy(&site, "save.sh");
 }
+
+#[test]
+fn packages_install_no_password_of_a_template_for_other_users() {
+    let site = Site::of(
+        r#"topology "shop"
+host "a" address="192.168.10.11" runs="packages" system="debian-12"
+host "b" address="192.168.10.12" runs="packages" system="debian-12"
+network "lan" subnet="192.168.10.0/24"
+templates "own"
+haproxy "lb" {
+    node "lb1" on="a"
+    node "lb2" on="b"
+    listen "db" port=6379 to="192.168.10.31:6379"
+    vip "entry" "192.168.10.100"
+}
+"#,
+    );
+    fs::create_dir_all(site.path("own/haproxy")).unwrap();
+    let standard = include_str!("../../stdlib/templates/haproxy/haproxy.cfg.j2");
+    let login = "userlist admins\n    user ann insecure-password MadeUp1xK9\n";
+    site.write("own/haproxy/haproxy.cfg.j2", &format!("{standard}{login}"));
+    shown(&site, "build", 0);
+    assert!(site.read("out/a/install").contains("root:root 600 etc/haproxy/haproxy.cfg"));
+
+    let standard = include_str!("../../stdlib/templates/haproxy/check.j2");
+    site.write("own/haproxy/check.j2", &format!("{standard}mysqladmin ping -pMadeUp2xK9\n"));
+    assert!(shown(&site, "build", 1).contains("your template `haproxy/check.j2` has a password"));
+}

@@ -118,3 +118,19 @@ fn a_password_stays_the_same_where_a_shell_has_other_rules() {
         assert_eq!(built.matches(&quoted).count(), 2, "{built}");
     }
 }
+
+#[test]
+fn an_image_with_a_password_still_builds() {
+    for (line, is_allowed) in [("ENV DB_PASSWORD=tulip-77", true), ("ENV DB_USER=shop", false)] {
+        let dir = crate::common::scratch();
+        std::fs::create_dir_all(dir.path().join("old/web")).unwrap();
+        std::fs::write(dir.path().join("old/compose.yml"), "services:\n  web: {build: ./web}\n").unwrap();
+        std::fs::write(dir.path().join("old/web/Dockerfile"), format!("FROM debian:13\n{line}\n")).unwrap();
+        for command in [&["import", "old"][..], &["build"]] {
+            let (code, said) = hacc(dir.path(), command);
+            assert!(code == Some(0) && !said.contains("tulip"), "{said}");
+        }
+        let topology = std::fs::read_to_string(dir.path().join("topo.kdl")).unwrap();
+        assert_eq!(topology.contains("secret-in-inspect"), is_allowed, "{topology}");
+    }
+}

@@ -34,6 +34,11 @@ pub(super) fn place(template: &str) -> Option<Destination> {
 }
 
 impl Destination {
+    /// Whether only its owner needs the file. Programs also run scripts after they have dropped root.
+    pub(super) fn is_read_by_owner(self) -> bool {
+        self.path.starts_with("etc/")
+    }
+
     /// The path of the file with this name.
     pub(super) fn of(self, file: &str) -> String {
         self.path.replace('*', file)
