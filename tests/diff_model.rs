@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 
 use camino::Utf8Path;
 use hacc::diff::Side;
-use hacc::diff::model::{Change, changes};
+use hacc::diff::model::{Aspect, Change, Subject, changes};
 use hacc::source::{SourceMap, Span};
-use hacc::system::Lock;
+use hacc::system::{Lock, Program};
 use hacc::world::Memory;
 
 const BASE: &str = include_str!("diff_model/base.kdl");
@@ -204,4 +204,31 @@ fn the_work_grows_with_the_size_alone() {
     };
     let (few, many) = (time(&sides(1000), 1000), time(&sides(4000), 4000));
     assert!(many <= few * 12, "{few:?} for 1000, {many:?} for 4000");
+}
+
+/// `hacc import` decides by these values which differences it reports.
+#[test]
+fn a_change_tells_its_subject_and_aspect_as_values() {
+    let port = |proxy: &str, number| Subject::Port { proxy: proxy.to_owned(), number };
+    let base = edited(&[("port=80 to", "port=80 server-name=\"a.example b.example\" to")]);
+    let (brokers, files) = (Subject::Component(Program::Rabbitmq), Aspect::Files(vec!["/srv/.env".to_owned()]));
+    for (from, to, subject, aspect) in [
+        ("cookie=\"cookie\"", "cookie=\"other\"", brokers.clone(), Aspect::Secret),
+        ("\"channel_max\" 2047", "\"channel_max\" 100", brokers, Aspect::Other),
+        ("prefer=\"lb3\"", "prefer=\"lb3\" auth=\"other\"", Subject::Other, Aspect::Secret),
+        ("weight=10", "weight=20", port("lb", 5600), Aspect::Servers),
+        ("every=\"2s\"", "every=\"3s\"", port("lb", 5600), Aspect::Other),
+        ("stats port=8100 user=\"root\" password=\"stats\"", "", port("lb", 8100), Aspect::Whole),
+        ("a.example b.example", "b.example a.example", port("site", 80), Aspect::OrderOfNames),
+        ("a.example b.example", "a.example", port("site", 80), Aspect::Other),
+        ("instance \"shop2\" port=9502", "", Subject::Member(Program::Application), Aspect::Whole),
+        ("/var/www/.env", "/srv/.env", Subject::Other, files),
+        ("env=\"MQ_PASSWORD\"", "env=\"OTHER\"", Subject::Secret, Aspect::Other),
+    ] {
+        let mut sources = SourceMap::new();
+        let old = side("old", &[("old.kdl", &base)], &Lock::default(), &mut sources).unwrap();
+        let new = side("new", &[("new.kdl", &base.replacen(from, to, 1))], &old.checked.lock, &mut sources).unwrap();
+        let found = changes(&old, &new);
+        assert!(found.iter().any(|change| change.subject == subject && change.aspect == aspect), "{to}: {found:?}");
+    }
 }

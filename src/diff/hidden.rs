@@ -11,7 +11,7 @@ use crate::system::System;
 
 use super::Side;
 use super::impact::{Class, Impact};
-use super::model::{Change, Sort};
+use super::model::{Aspect, Change, Sort, Subject};
 
 /// What is known of the secrets of both sides.
 #[derive(Clone, Debug, Default)]
@@ -59,6 +59,8 @@ pub(super) fn tell(old: &Side, new: &Side, changes: &mut Vec<Change>) {
         let shown = || Some(NOT_SHOWN.to_owned());
         changes.push(Change {
             sort: Sort::Changed,
+            subject: Subject::Secret,
+            aspect: Aspect::Secret,
             about,
             members: Vec::new(),
             fact: Some("value".to_owned()),

@@ -11,12 +11,12 @@ use super::outside;
 use crate::check::Checked;
 use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
-use crate::diff::model::{self, Change, Sort};
+use crate::diff::model::{self, Aspect, Change, Sort, Subject};
 use crate::emit::Tree;
 use crate::readers::folder::Folder;
 use crate::readers::statements::{Keys, Part, Reading, Sheet, container_key};
 use crate::source::SourceMap;
-use crate::system::{Fact, System};
+use crate::system::{Fact, Program, System};
 use crate::values::SecretSource;
 use crate::world::Memory;
 
@@ -137,32 +137,30 @@ pub(super) fn changes(files: &Existing, built: &Built<'_>, topology: &Checked) -
     Ok(changes)
 }
 
-/// The number of a port that is added or removed as a whole, and the name of its proxy if there are several.
-fn port(change: &Change) -> Option<(String, String)> {
-    let summary = change.old.as_ref().or(change.new.as_ref()).filter(|_| change.fact.is_none())?;
-    let proxy = change.about.split_once(" of ").map_or("", |(_, proxy)| proxy);
-    Some((summary.strip_prefix("port ")?.split(' ').next()?.to_owned(), proxy.to_owned()))
+/// The proxy and the number of a port that is added or removed as a whole, if it is known where it leads.
+fn port(change: &Change) -> Option<(String, i64)> {
+    let Subject::Port { proxy, number } = &change.subject else { return None };
+    let is_described = change.old.is_some() || change.new.is_some();
+    (change.aspect == Aspect::Whole && is_described).then(|| (proxy.clone(), *number))
 }
 
 /// Whether the files that were read say something else. What this comparison cannot see is left to that of the statements.
 fn is_said(change: &Change) -> bool {
-    // Files have passwords, but no names for them: equal names are a coincidence.
-    const SECRETS: [&str; 6] = ["auth", "cookie", "encrypt", "password", "check password", "check steps"];
-    // hacc starts other programs by a script of its own, from images and with volumes under names of its own.
-    const FOREIGN: [&str; 5] = ["application ", "instance ", "node ", "service ", "secret "];
-    let (Some(_), about) = (&change.old, &change.about) else { return false };
-    let fact = change.fact.as_deref().unwrap_or_default();
     // hacc copies files of TLS, and pages for errors, into the folders of the containers.
-    let is_copied = change.new.as_ref().is_some_and(|new| {
-        ["/etc/hacc/tls", "/etc/hacc/send-"].iter().any(|of| new.starts_with(of)) || new.contains(" /etc/hacc/error-")
-    });
-    let is_secret = SECRETS.contains(&fact) || fact.starts_with("variable ");
-    // Which containers are one component is a guess for built files too.
-    let is_server = fact == "to" || fact.starts_with("server ") || fact.contains("of server ");
-    let is_cluster = change.sort == Sort::Removed && fact.is_empty() && about.starts_with("rabbitmq ");
-    let is_foreign = FOREIGN.iter().any(|start| about.starts_with(start));
-    let words = |text: &Option<String>| text.iter().flat_map(|of| of.split(' ')).map(str::to_owned).collect();
-    let [old, new]: [BTreeSet<String>; 2] = [&change.old, &change.new].map(words);
-    let is_renamed = change.sort == Sort::Renamed || (fact == "server-name" && old == new);
-    !(is_renamed || is_copied || is_secret || is_server || is_cluster || is_foreign)
+    const COPIES: [&str; 3] = ["/etc/hacc/tls", "/etc/hacc/send-", "/etc/hacc/error-"];
+    let sees_thing = match change.subject {
+        // Which containers are one component is a guess for built files too.
+        Subject::Component(Program::Rabbitmq) => change.sort != Sort::Removed,
+        // hacc starts other programs by a script of its own, from images and with volumes under names of its own.
+        Subject::Component(program) | Subject::Member(program) => !program.is_foreign(),
+        Subject::Secret => false,
+        Subject::Port { .. } | Subject::Other => true,
+    };
+    let sees_fact = match &change.aspect {
+        // Files have passwords, but no names for them: equal names are a coincidence.
+        Aspect::Secret | Aspect::Servers | Aspect::OrderOfNames => false,
+        Aspect::Files(files) => !files.iter().any(|file| COPIES.iter().any(|start| file.starts_with(start))),
+        Aspect::Whole | Aspect::Other => true,
+    };
+    change.old.is_some() && change.sort != Sort::Renamed && sees_thing && sees_fact
 }

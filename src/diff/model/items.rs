@@ -1,5 +1,6 @@
 //! Things and their facts, without copies of values: both sides are borrowed, and only differences are written out.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::net::IpAddr;
 
@@ -163,6 +164,8 @@ pub(super) enum FactValue<'a> {
     Service(&'a str, &'a str),
     /// A source and its name: `variable`, `MQ_PASSWORD`.
     From(&'static str, &'a str),
+    /// Pages for errors: the status and the file of each.
+    Pages(BTreeSet<(i64, &'a str)>),
     /// A possible secret: compared, never shown.
     Hidden(&'a str),
 }
@@ -217,6 +220,9 @@ impl fmt::Display for FactValue<'_> {
             Self::Service(name, port) => write!(f, "{name}/{port}"),
             Self::From(source, "") => f.write_str(source),
             Self::From(source, name) => write!(f, "{source} {name}"),
+            Self::Pages(pages) => {
+                f.write_str(&Vec::from_iter(pages.iter().map(|(status, file)| format!("{status} {file}"))).join(", "))
+            }
             Self::Hidden(_) => f.write_str("(not shown)"),
         }
     }

@@ -10,10 +10,12 @@ mod labels;
 mod means;
 mod names;
 mod portrait;
+mod subject;
 mod tell;
 mod words;
 
 pub use chosen::{Chosen, chosen};
+pub use subject::{Aspect, Subject};
 
 use crate::source::Span;
 
@@ -24,6 +26,10 @@ use super::Side;
 pub struct Change {
     /// What kind of change it is.
     pub sort: Sort,
+    /// The kind of the thing.
+    pub subject: Subject,
+    /// The kind of the fact.
+    pub aspect: Aspect,
     /// The thing, in words: `VIP 172.30.8.100`, `broker mq3`, `policy ha`.
     pub about: String,
     /// The members of the thing that it concerns (`lb2`), in the order of declaration; empty: all of it.

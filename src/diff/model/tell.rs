@@ -2,14 +2,16 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::source::Span;
 use crate::system::{Program, System, Unit};
 
 use super::super::Side;
 use super::compare::RawChange;
 use super::items::{FactValue, Kind};
+use super::labels::{BACKUP, WEIGHT};
 use super::names::Common;
-use super::portrait::{ADDRESS, BACKUP, PUBLISHED, WEIGHT};
-use super::{Change, Sort, means, words};
+use super::portrait::{ADDRESS, PUBLISHED};
+use super::{Aspect, Change, Sort, Subject, means, words};
 
 /// The order of changes: by what they are about, by component, by kind, then as they were found.
 type Rank = (u8, usize, Kind);
@@ -69,8 +71,10 @@ pub(super) fn tell<'a>(
 impl<'a> Teller<'a, '_> {
     /// The renamed topology, components and units.
     fn names(&mut self, old: &'a Side, new: &'a Side) {
-        let renamed = |about: String, was: (&str, crate::source::Span), is: (&str, crate::source::Span)| Change {
+        let renamed = |subject: Subject, about: String, was: (&str, Span), is: (&str, Span)| Change {
             sort: Sort::Renamed,
+            subject,
+            aspect: Aspect::Whole,
             about,
             members: Vec::new(),
             fact: None,
@@ -83,14 +87,16 @@ impl<'a> Teller<'a, '_> {
         let packaged = new.checked.system.hosts.values().filter(|host| host.packages.is_some());
         let packaged: rustc_hash::FxHashSet<&str> = packaged.map(|host| host.name.value.as_str()).collect();
         for [was, is] in &old.renamed_hosts {
-            let mut change = renamed(format!("host {}", is.value), (&was.value, was.span), (&is.value, is.span));
+            let mut change =
+                renamed(Subject::Other, format!("host {}", is.value), (&was.value, was.span), (&is.value, is.span));
             let then = if packaged.contains(is.value.as_str()) { "" } else { ", and all its containers are recreated" };
             change.means = Some(format!("its files are in {}/ now{then}", is.value));
             self.found.push(((0, 0, Kind::Host), change));
         }
         let (was, is) = (&old.checked.system.name, &new.checked.system.name);
         if self.common.renamed {
-            let mut change = renamed(format!("topology {}", is.value), (&was.value, was.span), (&is.value, is.span));
+            let mut change =
+                renamed(Subject::Other, format!("topology {}", is.value), (&was.value, was.span), (&is.value, is.span));
             change.means = means::topology_renamed(&old.checked.system);
             self.found.push(((0, 0, Kind::Topology), change));
         }
@@ -101,7 +107,7 @@ impl<'a> Teller<'a, '_> {
             let name = self.common.old.component(&was.value);
             let Some(of) = now.get(name).filter(|_| name != was.value) else { continue };
             let about = format!("{} {name}", of.program.word());
-            let change = renamed(about, (&was.value, was.span), (name, of.name.span));
+            let change = renamed(Subject::Component(of.program), about, (&was.value, was.span), (name, of.name.span));
             self.found.push(((3, self.components[name], Kind::Component(of.program)), change));
         }
         let now: FxHashMap<&str, &Unit> = after.units.values().map(|unit| (unit.name.value.as_str(), unit)).collect();
@@ -113,8 +119,9 @@ impl<'a> Teller<'a, '_> {
             if !self.common.units.contains(name) || component.name.value == name {
                 continue;
             }
+            let about = words::unit(component.program, name);
             let mut change =
-                renamed(words::unit(component.program, name), (&was.value, was.span), (name, is.name.span));
+                renamed(Subject::Member(component.program), about, (&was.value, was.span), (name, is.name.span));
             change.means = means::unit_renamed(component.program, unit, name);
             self.found.push(((4, self.components[component.name.value.as_str()], Kind::Unit), change));
         }
@@ -143,6 +150,8 @@ impl<'a> Teller<'a, '_> {
                 let (place, span) = (words::place(system, unit), vec![unit.span]);
                 let change = Change {
                     sort,
+                    subject: Subject::Member(program),
+                    aspect: Aspect::Whole,
                     about: words::unit(program, &unit.name.value),
                     members: Vec::new(),
                     fact: None,
@@ -168,15 +177,15 @@ impl<'a> Teller<'a, '_> {
         // Facts of each member are reported for the member, even if there is only one.
         let own = draft.what.is_some_and(|what| [ADDRESS, PUBLISHED].contains(&what.0));
         let one = is_component && draft.members.len() == 1 && (all > 1 || own) && draft.members[0] != key.component;
-        let (about, members) = match draft.members.as_slice() {
+        let (subject, about, members) = match draft.members.as_slice() {
             [member] if one => {
                 let program = self.units.get(member).copied().unwrap_or(Program::Application);
-                (words::unit(program, member), Vec::new())
+                (Subject::Member(program), words::unit(program, member), Vec::new())
             }
-            members if members.len() == all => (words::about(thing, &self.several), Vec::new()),
+            members if members.len() == all => (Subject::of(thing), words::about(thing, &self.several), Vec::new()),
             members => {
                 let members = members.iter().map(|member| (*member).to_owned()).collect();
-                (words::about(thing, &self.several), members)
+                (Subject::of(thing), words::about(thing, &self.several), members)
             }
         };
         let rank = match key.kind {
@@ -197,8 +206,9 @@ impl<'a> Teller<'a, '_> {
         };
         let fact = draft.what.filter(|_| draft.sort != Sort::Moved).map(|what| what.to_string());
         let means = means::of(&draft, self.packaged.contains(key.component));
+        let aspect = Aspect::of(&draft);
         let RawChange { sort, before, after, .. } = draft;
-        let change = Change { sort, about, members, fact, old, new, means, before, after };
+        let change = Change { sort, subject, aspect, about, members, fact, old, new, means, before, after };
         self.found.push(((rank, component, kind), change));
     }
 }

@@ -7,6 +7,7 @@ use rustc_hash::FxHashSet;
 use crate::system::{Program, System, Unit};
 
 use super::items::{Item, Kind};
+use super::labels::{PORT, TO};
 use super::portrait::HOST;
 
 /// Programs of which a side has several components: only then the component of a port is named.
@@ -79,10 +80,8 @@ pub(super) fn summary(thing: &Item<'_>) -> Option<String> {
             let members = thing.facts.iter().filter(|fact| fact.what.0 == "priority").map(|fact| fact.member);
             Some(format!("on {}", some(members.collect())))
         }
-        Kind::Listen | Kind::Stream | Kind::Http => {
-            Some(format!("port {} to {}", thing.get("port")?, thing.get("to")?))
-        }
-        Kind::Stats => Some(format!("port {}", thing.get("port")?)),
+        Kind::Listen | Kind::Stream | Kind::Http => Some(format!("port {} to {}", thing.get(PORT)?, thing.get(TO)?)),
+        Kind::Stats => Some(format!("port {}", thing.get(PORT)?)),
         Kind::User => get("tags"),
         Kind::Permission => {
             let part = |what| Some(format!("{what} {}", thing.get(what)?));
@@ -96,7 +95,7 @@ pub(super) fn summary(thing: &Item<'_>) -> Option<String> {
         Kind::Queue | Kind::Exchange => get("type"),
         Kind::Shovel => {
             let end = |word| Some(format!("{} {word} {}", thing.get("queue")?, thing.get(word)?));
-            end("to").or_else(|| end("from"))
+            end(TO).or_else(|| end("from"))
         }
         Kind::Upstream => get("from"),
         Kind::Register => Some(format!("{} in {}", thing.get("key")?, thing.get("registry")?)),

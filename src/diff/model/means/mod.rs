@@ -12,8 +12,8 @@ use super::Sort;
 use super::compare::RawChange;
 use super::items::{FactValue, Item, Kind};
 use super::labels::{
-    CHECK_EVERY, CHECK_FALL, CHECK_FAST, CHECK_KIND, CHECK_STEPS, CHECK_TIMEOUT, MONITORING, MONITORING_EVERY,
-    MONITORING_PORT, PAGE_AFTER, REGISTRY, REGISTRY_PLATFORM, TIMEOUT_CONNECT, WARN_AFTER,
+    CHECK_EVERY, CHECK_FALL, CHECK_FAST, CHECK_KIND, CHECK_STEPS, CHECK_TIMEOUT, COOKIE, ENCRYPT, MONITORING,
+    MONITORING_EVERY, MONITORING_PORT, PAGE_AFTER, REGISTRY, REGISTRY_PLATFORM, TIMEOUT_CONNECT, WARN_AFTER,
 };
 use super::portrait::{ACCESS, ORDER, PREFER, access_effect};
 
@@ -77,7 +77,7 @@ pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
                     upgrade::rabbitmq(*old, *new)
                 }
             }
-            ("cookie", ..) => Some(cookie(draft.things.1?)),
+            (COOKIE, ..) => Some(cookie(draft.things.1?)),
             _ => None,
         },
         (Sort::Changed, Kind::Component(program)) if what == "version" => match (draft.old, draft.new) {
@@ -86,7 +86,7 @@ pub(super) fn of(draft: &RawChange<'_, '_>, packaged: bool) -> Option<String> {
             }
             _ => None,
         },
-        (Sort::Changed, Kind::Component(Program::Consul)) if what == "encrypt" => Some(match (draft.old, draft.new) {
+        (Sort::Changed, Kind::Component(Program::Consul)) if what == ENCRYPT => Some(match (draft.old, draft.new) {
             (Some(_), Some(_)) => {
                 "a server that restarts with the new key cannot rejoin until the running ones have it too (README.txt, \
                  ROTATE THE GOSSIP KEY)"
@@ -152,7 +152,7 @@ fn agree(thing: &Item<'_>, what: &str) -> bool {
 }
 
 fn cookie(thing: &Item<'_>) -> String {
-    if agree(thing, "cookie") {
+    if agree(thing, COOKIE) {
         "brokers with different cookies cannot connect: all of them have to stop before the first one restarts"
             .to_owned()
     } else {

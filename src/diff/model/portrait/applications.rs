@@ -3,6 +3,7 @@ use rustc_hash::FxHashMap;
 use crate::system::{Component, Fact, Id, InitClaim, Program, Transport, USUAL_WEIGHT, Unit};
 
 use super::super::items::{FactValue, Grade, ItemFact, Kind, What, number, text, time, yes};
+use super::super::labels::ENCRYPT;
 use super::Painter;
 use super::secrets::command;
 
@@ -12,7 +13,7 @@ impl<'a> Painter<'a, '_> {
         for unit in &self.system.components[id].units {
             let Some(claim) = self.consuls[unit.index()] else { continue };
             self.by_member(&mut thing, *unit, "datacenter", &claim.datacenter, text);
-            self.by_member(&mut thing, *unit, "encrypt", &claim.gossip, text);
+            self.by_member(&mut thing, *unit, ENCRYPT, &claim.gossip, text);
             self.by_member(&mut thing, *unit, "acl", &claim.acl, text);
             let expect = &claim.bootstrap_expect;
             self.by_member(&mut thing, *unit, "bootstrap-expect", expect, number);

@@ -7,6 +7,7 @@ use crate::system::{Component, Id, SettingClaim, System};
 use crate::values::{NodeKind, PolicyValue};
 
 use super::super::items::{FactValue, Grade, Item, Kind, What, text, value};
+use super::super::labels::COOKIE;
 use super::secrets::careful;
 use super::{Painter, tls};
 
@@ -19,7 +20,7 @@ impl Painter<'_, '_> {
         let kind = |kind: &NodeKind| FactValue::Text(if *kind == NodeKind::Ram { "ram" } else { "disc" });
         for unit in &self.system.components[id].units {
             let Some((cookie, broker)) = self.brokers[unit.index()] else { continue };
-            self.by_member(&mut thing, *unit, "cookie", &cookie.cookie, text);
+            self.by_member(&mut thing, *unit, COOKIE, &cookie.cookie, text);
             self.by_member(&mut thing, *unit, "kind", &broker.kind, kind);
             if let Some(claim) = broker.tls.as_deref() {
                 tls::of_member(&mut thing, (self.system, self.names.of(self.system, *unit)), "tls", claim);

@@ -7,6 +7,7 @@ use crate::system::{BindingClaim, Component, Definitions, Id, ParameterClaim, Pr
 use crate::values::{BindingTarget, PolicyValue};
 
 use super::super::items::{FactValue, Grade, Item, Kind, What, list, number, text, value, yes};
+use super::super::labels::{PASSWORD, SERVER_NAME, TO};
 use super::Painter;
 use super::secrets::careful;
 
@@ -38,8 +39,8 @@ impl<'a> Painter<'a, '_> {
                 self.things.push(thing);
             }
             let thing = &mut self.things[index];
-            if thing.get("password").is_none() {
-                thing.holds(system, "password", &user.password, text);
+            if thing.get(PASSWORD).is_none() {
+                thing.holds(system, PASSWORD, &user.password, text);
             }
             if thing.get("tags").is_none() {
                 thing.holds(system, "tags", &user.tags, |tags| list(tags.split(',').map(str::trim)));
@@ -112,18 +113,18 @@ impl<'a> Painter<'a, '_> {
                 Some(_) => self.service(&forward.to.value, Program::Rabbitmq),
                 None => text(&forward.to.value),
             };
-            thing.tell(if link.inward { "from" } else { "to" }, to, forward.to.span, Grade::Written);
+            thing.tell(if link.inward { "from" } else { TO }, to, forward.to.span, Grade::Written);
             thing.written("via", forward.via.as_ref(), text);
         }
         thing.written("vhost", Some(&link.vhost), text);
         thing.written("user", Some(&link.user), text);
         if let Some(secret) = link.password.secret().filter(|_| link.password.is_written()) {
             let secret = FactValue::From("secret", &self.system.secrets[secret].name.value);
-            thing.tell("password", secret, link.password.span(), Grade::Written);
+            thing.tell(PASSWORD, secret, link.password.span(), Grade::Written);
         }
         thing.tell("tls", FactValue::Yes(link.tls), parameter.span, Grade::Written);
         if let Some(name) = link.server_name.as_ref().filter(|_| link.tls) {
-            thing.tell("server-name", FactValue::Text(name), parameter.span, Grade::Written);
+            thing.tell(SERVER_NAME, FactValue::Text(name), parameter.span, Grade::Written);
         }
         for (key, said) in &parameter.definition {
             let what = match key.value.as_str() {

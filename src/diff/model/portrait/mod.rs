@@ -34,7 +34,6 @@ use super::names::{Common, Names};
 pub(super) use access::{ACCESS, access_effect};
 pub(super) use components::{ADDRESS, HOST, PUBLISHED};
 pub(super) use definitions::QUEUE_TYPE;
-pub(super) use proxies::{BACKUP, WEIGHT};
 pub(super) use vrrp::{ORDER, PREFER};
 
 /// Facts that add nothing if another one is reported: the cause, and what follows from it.

@@ -6,6 +6,7 @@ use crate::system::{ApplicationClaim, OwnClaim, Told};
 use crate::values::Recipe;
 
 use super::super::items::{FactValue, Grade, Item, What, list};
+use super::super::labels::VARIABLE;
 use super::Painter;
 use super::secrets::careful;
 
@@ -13,7 +14,7 @@ impl<'a> Painter<'a, '_> {
     /// What the user adds to the containers of a component.
     pub(super) fn own(&self, thing: &mut Item<'a>, claim: &'a ApplicationClaim) {
         let system = self.system;
-        let variable = |name: &str| if claim.own.is_configured(name) { "configured" } else { "variable" };
+        let variable = |name: &str| if claim.own.is_configured(name) { "configured" } else { VARIABLE };
         for (name, value) in &claim.env {
             let name = name.value.as_str();
             let said = match (value.secret(), value.known()) {

@@ -5,9 +5,10 @@ use crate::system::{
 };
 use crate::values::{CheckKind, CheckPort, Follow, Mode};
 
-use super::super::items::{FactValue, Grade, Item, Kind, What, list, number, text, time, yes};
+use super::super::items::{FactValue, Grade, Item, Kind, What, number, text, time, yes};
 use super::super::labels::{
-    CHECK_EVERY, CHECK_FALL, CHECK_FAST, CHECK_KIND, CHECK_STEPS, CHECK_TIMEOUT, TIMEOUT_CONNECT,
+    BACKUP, CHECK_EVERY, CHECK_FALL, CHECK_FAST, CHECK_KIND, CHECK_PASSWORD, CHECK_STEPS, CHECK_TIMEOUT, PASSWORD,
+    PORT, SERVER, SERVER_MAXCONN, SERVER_NAME, TIMEOUT_CONNECT, TO, WEIGHT,
 };
 use super::{Painter, tls};
 
@@ -32,10 +33,10 @@ impl<'a> Painter<'a, '_> {
         if let Some(stats) = first.and_then(|unit| self.stats[unit.index()]) {
             let system = self.system;
             let mut thing = self.part(id, Kind::Stats, "", stats.span);
-            thing.holds(system, "port", &system.listens[stats.listen].port, number);
+            thing.holds(system, PORT, &system.listens[stats.listen].port, number);
             thing.holds(system, "path", &stats.path, text);
             thing.holds(system, "user", &stats.user, text);
-            thing.holds(system, "password", &stats.password, text);
+            thing.holds(system, PASSWORD, &stats.password, text);
             self.things.push(thing);
         }
     }
@@ -67,8 +68,8 @@ impl<'a> Painter<'a, '_> {
         thing.claimed(all, "workers", &claim.workers, number);
         thing.claimed(all, "drain", &claim.drain, time);
         if let Some(first) = claim.error_pages.first() {
-            let pages = claim.error_pages.iter().map(|page| format!("{} {}", page.status.value, page.file.value));
-            thing.tell("error-page", list(pages), first.file.span, Grade::Written);
+            let pages = claim.error_pages.iter().map(|page| (page.status.value, page.file.value.as_str()));
+            thing.tell("error-page", FactValue::Pages(pages.collect()), first.file.span, Grade::Written);
         }
     }
 
@@ -79,7 +80,7 @@ impl<'a> Painter<'a, '_> {
         thing.claimed(all, "mode", &proxy.mode, |mode| {
             FactValue::Text(if *mode == Mode::Http { "http" } else { "tcp" })
         });
-        thing.claimed(all, "server-name", &proxy.server_name, text);
+        thing.claimed(all, SERVER_NAME, &proxy.server_name, text);
         thing.claimed((self.system, ""), "path", &proxy.path, text);
         self.way(&mut thing, proxy);
         self.tls(&mut thing, proxy);
@@ -116,7 +117,7 @@ impl<'a> Painter<'a, '_> {
             thing.claimed(all, "check path", &check.path, text);
             thing.claimed(all, "check host", &check.host, text);
             thing.claimed(all, "check user", &check.user, text);
-            thing.claimed(all, "check password", &check.password, text);
+            thing.claimed(all, CHECK_PASSWORD, &check.password, text);
             self.asks(&mut thing, &check.asks);
         }
         self.servers(&mut thing, proxy);
@@ -180,9 +181,9 @@ impl<'a> Painter<'a, '_> {
         if thing.key.kind == Kind::Http {
             match proxy.server_name.known() {
                 Some(name) => {
-                    thing.tell("server-name", FactValue::Text(name), proxy.server_name.span(), Grade::Written);
+                    thing.tell(SERVER_NAME, FactValue::Text(name), proxy.server_name.span(), Grade::Written);
                 }
-                None => thing.tell("server-name", FactValue::Text("_"), thing.span, Grade::Chosen),
+                None => thing.tell(SERVER_NAME, FactValue::Text("_"), thing.span, Grade::Chosen),
             }
         }
         thing.claimed((self.system, ""), "path", &proxy.path, text);
@@ -210,13 +211,13 @@ impl<'a> Painter<'a, '_> {
         };
         let port = &system.listens[first];
         let mut thing = self.part(id, kind, &port.name, proxy.span);
-        thing.holds(system, "port", &port.port, number);
+        thing.holds(system, PORT, &port.port, number);
         super::access::side(&mut thing, system.public_ports.get(&first).copied());
         let forward = &system.forwards[proxy.forward];
         // Servers that run elsewhere are reported one by one.
         if let Some(target) = forward.targets.first() {
             let program = system.components[system.units[system.listens[target.listen].unit].component].program;
-            thing.tell("to", self.service(&forward.to.value, program), forward.to.span, Grade::Written);
+            thing.tell(TO, self.service(&forward.to.value, program), forward.to.span, Grade::Written);
         }
         for listen in &listens {
             self.published(&mut thing, *listen, What(super::components::PUBLISHED, ""));
@@ -300,7 +301,7 @@ impl<'a> Painter<'a, '_> {
                 tell(BACKUP, FactValue::Yes(true), server.backup.span());
             }
             if let Some(most) = server.maxconn.known() {
-                tell("maxconn of server", FactValue::Number(*most), server.maxconn.span());
+                tell(SERVER_MAXCONN, FactValue::Number(*most), server.maxconn.span());
             }
         }
     }
@@ -315,10 +316,3 @@ const fn times(times: &TimeoutClaims) -> [(&'static str, &Fact<u64>); 4] {
         ("timeout tunnel", &times.idle),
     ]
 }
-
-/// The address and port of a server that runs elsewhere.
-const SERVER: &str = "server";
-/// A server's share of the connections; by default 1.
-pub(in super::super) const WEIGHT: &str = "weight of server";
-/// Whether a server is used only while no other one can serve; by default no.
-pub(in super::super) const BACKUP: &str = "backup of server";
