@@ -26,6 +26,7 @@ pub(crate) enum Value<'a> {
     /// A number, a boolean or a time, as it is written.
     Other(&'a str),
     List(Vec<Value<'a>>),
+    /// Sorted by key: Compose ignores the order of a mapping.
     Map(Vec<(&'a str, Value<'a>)>),
 }
 
@@ -60,6 +61,7 @@ impl<'a> Value<'a> {
                     let yaml::Entry { key, value } = merged.entry;
                     entries.push((written(key, text), Self::of(value, text, budget, depth + 1)?));
                 }
+                entries.sort_by_key(|(key, _)| *key);
                 Self::Map(entries)
             }
             (_, Typed::Null) => Self::Null,

@@ -305,6 +305,23 @@ pub(crate) mod tests {
     }
 
     #[test]
+    fn the_order_of_a_list_is_a_difference_and_that_of_a_mapping_is_not() {
+        for (text, differing) in [
+            ("{environment: {ONE: 1, TWO: 2}}", &[][..]),
+            ("{ulimits: {nofile: {ONE: 1, TWO: 2}}, volumes: [{ONE: a, TWO: b}]}", &[]),
+            ("{extra_hosts: {ONE: 1, TWO: 2}}", &[]),
+            ("{command: [ONE, TWO]}", &["command"]),
+        ] {
+            let old = format!("services:\n  a: {text}\n");
+            let new = old.replace("ONE: 1, TWO: 2", "TWO: 2, ONE: 1").replace("ONE: a, TWO: b", "TWO: b, ONE: a");
+            let new = new.replace("ONE, TWO", "TWO, ONE");
+            let (old, new) = (read(&old), read(&new));
+            assert_eq!(old.services["a"].differing(&new.services["a"]), differing, "{text}");
+            assert!(old.services["a"].has_same_other_hosts(&new.services["a"], |_| false), "{text}");
+        }
+    }
+
+    #[test]
     fn every_other_value_is_a_difference() {
         for (text, old, new) in [
             ("x: &x {user: VALUE}\nservices:\n  a:\n    <<: *x\n", "a", "b"),
