@@ -13,7 +13,7 @@ use crate::check::{Checked, check};
 use crate::derive::BrokerConf;
 use crate::diagnostic::Diagnostic;
 use crate::diff::UnrenderedSide;
-use crate::emit::{Keep, OwnFile, top};
+use crate::emit::{Artifact, Keep, OwnFile, top};
 use crate::inputs::{BuildInputs, Target};
 use crate::secrets::FingerprintKey;
 use crate::source::SourceMap;
@@ -45,6 +45,11 @@ pub struct Reader<'a> {
 pub fn used_hosts(system: &System) -> Vec<&Host> {
     let used: std::collections::BTreeSet<_> = system.units.values().map(|unit| unit.host).collect();
     used.into_iter().map(|host| &system.hosts[host]).collect()
+}
+
+/// Whether hacc sends this file to a host.
+pub fn is_for_a_host(artifact: &Artifact) -> bool {
+    artifact.keep != Keep::Foreign && artifact.path().as_str().contains('/')
 }
 
 impl Build {
@@ -81,7 +86,7 @@ impl Reader<'_> {
         let tree = inputs.tree(&checked, Target::Docker)?;
         self.key = inputs.values.key().cloned();
         let mut files = Snapshot::default();
-        for artifact in tree.iter().filter(|of| of.keep != Keep::Foreign && of.path().as_str().contains('/')) {
+        for artifact in tree.iter().filter(|artifact| is_for_a_host(artifact)) {
             files.0.insert(
                 artifact.path().to_string(),
                 self.objects.add(artifact.mode, artifact.body.bytes().into_owned()),

@@ -1,12 +1,15 @@
 //! `hacc rollback`: an ordinary change whose target is an earlier generation.
 
-use super::build::used_hosts;
+use camino::Utf8Path;
+
+use super::build::{is_for_a_host, used_hosts};
 use super::revoked::{revoked, written_passwords};
 use super::{Access, Cluster, Console, Failure, Generation, Options};
 use crate::diagnostic::Diagnostic;
-use crate::diff::sides;
-use crate::emit::top;
-use crate::store::{AddedSteps, OutputDir};
+use crate::diff::{UnrenderedSide, sides};
+use crate::emit::{Artifact, top};
+use crate::source::SourceMap;
+use crate::store::{AddedSteps, OutputDir, clear_steps};
 
 impl Cluster<'_> {
     /// The complete generations that the hosts keep. The last one is installed.
@@ -87,27 +90,47 @@ impl Cluster<'_> {
         self.change(options, console)
     }
 
-    /// Leaves a step in an output folder with other files than the hosts now have. `hacc diff` asks no host, and only
-    /// learns of the rollback from there.
+    /// Leaves a step in an output folder with other files than the hosts now have, and none in one with the same. `hacc diff`
+    /// asks no host, and only learns of the rollback from there.
     pub(super) fn note_rollback(&self, number: u32, console: &dyn Console) {
         // A failed release ends where it began, and a playbook has its own copy of the files.
         if self.release.is_some() || matches!(self.request.access, Access::Relay(_)) {
             return;
         }
         let out = if self.request.path.is_dir() { self.request.path } else { self.request.out };
-        let Ok(folder) = OutputDir::look(out, self.reader.key.clone()) else { return };
-        let is_own = folder.built().is_ok_and(|(facts, _)| facts.topology == self.name());
-        let mut files = self.target.files.0.iter();
-        let differs = files.any(|(path, file)| {
-            self.reader.objects.get(file).and_then(|bytes| folder.wrote(path, bytes)) == Some(false)
-        });
         let step = format!(
             "`hacc rollback` has returned the hosts to generation {number}. They do not run these files, so the steps of\n\
              `hacc diff` and of later builds do not fit. `hacc apply --dry-run` compares with what runs, and `hacc apply`\n\
              brings the hosts and this folder to the topology.\n"
         );
-        if is_own && differs && !matches!(AddedSteps::write(out, &step), Ok(Some(_))) {
-            console.say(&format!("warning: `hacc diff` still compares with `{out}`, which the hosts no longer run"));
+        match self.runs_files_of(out) {
+            // The file only reminds of steps, so a read-only folder may keep it.
+            Some(true) => drop(clear_steps(out)),
+            Some(false) if !matches!(AddedSteps::write(out, &step), Ok(Some(_))) => {
+                console
+                    .say(&format!("warning: `hacc diff` still compares with `{out}`, which the hosts no longer run"));
+            }
+            _ => {}
         }
+    }
+
+    /// Whether the target has exactly the files that were built into `out`. `None`: the folder is not this cluster's, or some
+    /// files cannot be compared.
+    fn runs_files_of(&self, out: &Utf8Path) -> Option<bool> {
+        let key = &self.reader.key;
+        let folder = OutputDir::look(out, key.clone()).ok()?;
+        folder.built().ok().filter(|(facts, _)| facts.topology == self.name())?;
+        let files = &self.target.files.0;
+        let wrote = |path: &str| folder.wrote(path, self.reader.objects.get(files.get(path)?)?);
+        if files.keys().any(|path| wrote(path) == Some(false)) {
+            return Some(false);
+        }
+        let built = UnrenderedSide::folder(self.reader.world, out, key.clone(), &mut SourceMap::new()).ok()?;
+        let (built, target) = sides(built, self.target.side.clone()).ok()?;
+        if built.tree.iter().map(Artifact::path).ne(target.tree.iter().map(Artifact::path)) {
+            return Some(false);
+        }
+        let mut sent = target.tree.iter().filter(|file| is_for_a_host(file));
+        sent.all(|file| wrote(file.path().as_str()) == Some(true)).then_some(true)
     }
 }

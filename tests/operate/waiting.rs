@@ -51,6 +51,24 @@ fn a_comparison_after_a_rollback_says_that_the_hosts_run_other_files() {
 }
 
 #[test]
+fn a_rollback_to_the_files_of_the_folder_leaves_no_steps() {
+    let hosts = Hosts::installed();
+    hosts.configure("two");
+    hosts.run("apply --yes", 0);
+    hosts.run("rollback --yes", 0);
+    hosts.says("diff", 0, REMINDER);
+    hosts.run("rollback --yes --to 2", 0);
+    assert!(!hosts.run("diff", 0).contains(REMINDER) && !hosts.0.path(STEPS).exists());
+
+    // The folder has all files of the hosts, and one more.
+    hosts.run("rollback --yes --to 3", 0);
+    hosts.0.write("conf/more.conf", "more\n");
+    hosts.run("build", 0);
+    hosts.run("rollback --yes --to 4", 0);
+    assert!(hosts.0.read(STEPS).contains("has returned the hosts to generation 4"));
+}
+
+#[test]
 fn builds_that_leave_nothing_to_do_keep_no_steps() {
     let site = changed();
     for command in [&["build", "--dry-run"][..], &["build", "--check"], &["build", "--ansible", "playbook"]] {
