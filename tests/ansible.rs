@@ -109,3 +109,23 @@ fn a_playbook_is_nothing_to_compare() {
     let output = hacc(folder.path(), &["diff", "topo.kdl", "ansible"]);
     assert!(said(&output).contains("out-for-ansible"), "{}", said(&output));
 }
+
+/// A refusal may name any option as its way out.
+#[test]
+fn the_playbook_has_a_variable_for_each_option_of_apply() {
+    // The playbook sets these itself, or they concern a topology and not an output folder.
+    const OTHERS: [&str; 9] = ["local", "out", "yes", "dry-run", "verbose", "deployed", "new-secrets", "color", "help"];
+    let folder = example();
+    assert!(hacc(folder.path(), &["build", "--ansible", "ansible"]).status.success());
+    let read = |name: &str| fs::read_to_string(folder.path().join("ansible").join(name)).unwrap();
+    let (playbook, plugin) = (read("site.yml"), read("action_plugins/hacc_apply.py"));
+    let help = said(&hacc(folder.path(), &["apply", "-h"]));
+    let options = help.lines().filter(|line| line.trim_start().starts_with('-'));
+    let options = options.filter_map(|line| line.split_once("--")?.1.split(' ').next());
+    let names = Vec::from_iter(options.filter(|name| !OTHERS.contains(name)).map(|name| name.replace('-', "_")));
+    assert!(names.iter().any(|name| name == "fenced"), "{help}");
+    for name in names {
+        assert!(playbook.contains(&format!(" {name}: \"{{{{ hacc_{name} |")), "{name}");
+        assert!(plugin.contains(&format!("\"{name}\"")), "{name}");
+    }
+}

@@ -15,7 +15,7 @@
       ansible.builtin.raw: "true"
       changed_when: false
       check_mode: false
-      when: inventory_hostname not in ['localhost'] + hacc_lost | default('') | split(',')
+      when: inventory_hostname not in ['localhost'] + hacc_lost | default('') | split(',') + hacc_fenced | default('') | split(',')
 
 - name: Install or change the cluster
   hosts: localhost
@@ -31,6 +31,7 @@
         destroy: "{{ hacc_destroy | default('') }}"
         keep: "{{ hacc_keep | default('') }}"
         lost: "{{ hacc_lost | default('') }}"
+        fenced: "{{ hacc_fenced | default('') }}"
         skip: "{{ hacc_skip | default('') }}"
         timeout: "{{ hacc_timeout | default('') }}"
         irreversible: "{{ hacc_irreversible | default(false) | bool }}"

@@ -29,8 +29,9 @@ echo "$errors:"
 
 # The help of hacc names options, for which the playbook has variables.
 VARIABLES = {
-    "--(abandon|destroy|forget|keep|lost|revert|skip|timeout) (?!and |names )": r"-e hacc_\1=",
+    "--(abandon|destroy|fenced|forget|keep|lost|revert|skip|timeout) (?!and |names )": r"-e hacc_\1=",
     "(?:(?<=pass )--|hacc )(force|irreversible|unlock)": r"-e hacc_\1=true",
+    "(?<=instead of )--lost": "hacc_lost",
     "--close-ports": "-e hacc_close_ports=true",
     "(?:hacc apply )?--take-over": "-e hacc_take_over=true",
     "hacc apply --deployed [^`]*`": "-e hacc_installed=true` for the last build",
@@ -79,7 +80,8 @@ class ActionModule(ActionBase):
         self.variables, self.idle, self.connecting = task_vars, {}, threading.Lock()
         given, check = self._task.args, self._task.check_mode
         self.folder = Path(task_vars["playbook_dir"])
-        options = [f"--{name}={given[name]}" for name in ("abandon", "destroy", "forget", "keep", "lost", "revert", "timeout") if given.get(name)]
+        with_values = ("abandon", "destroy", "fenced", "forget", "keep", "lost", "revert", "timeout")
+        options = [f"--{name}={given[name]}" for name in with_values if given.get(name)]
         options += [f"--{name.replace('_', '-')}" for name in ("irreversible", "close_ports", "force", "take_over") if given.get(name)]
         options += [f"--skip={given['skip']}"] if given["skip"] else []
         options += ["--dry-run" if check else "--yes"]
