@@ -306,12 +306,13 @@ pub(crate) mod tests {
 
     #[test]
     fn the_order_of_a_list_is_a_difference_and_that_of_a_mapping_is_not() {
-        for (text, differing) in [
-            ("{environment: {ONE: 1, TWO: 2}}", &[][..]),
+        let cases: [(&str, &[&str]); 4] = [
+            ("{environment: {ONE: 1, TWO: 2}}", &[]),
             ("{ulimits: {nofile: {ONE: 1, TWO: 2}}, volumes: [{ONE: a, TWO: b}]}", &[]),
             ("{extra_hosts: {ONE: 1, TWO: 2}}", &[]),
             ("{command: [ONE, TWO]}", &["command"]),
-        ] {
+        ];
+        for (text, differing) in cases {
             let old = format!("services:\n  a: {text}\n");
             let new = old.replace("ONE: 1, TWO: 2", "TWO: 2, ONE: 1").replace("ONE: a, TWO: b", "TWO: b, ONE: a");
             let new = new.replace("ONE, TWO", "TWO, ONE");
