@@ -286,3 +286,29 @@ fn every_machine_gets_new_definitions() {
     let said = site.run(&["diff", "out", "topo.kdl"]).out;
     assert!((1..=3).all(|n| said.contains(&format!("./install mq{n}"))), "{said}");
 }
+
+#[test]
+fn install_restarts_nginx_exactly_if_a_port_changes_between_every_address_and_single_ones() {
+    let site = site();
+    let tree = site.build();
+    let install = text(&tree, "m2/install");
+    let lighter = &install[install.find("lighter() {").unwrap()..install.find("# same FILE").unwrap()];
+    let script = format!("{lighter}for old in a b; do lighter $old/nginx.conf [!$old]/nginx.conf || echo reload; done");
+    for folder in ["a", "b"] {
+        std::fs::create_dir(site.path(folder)).unwrap();
+    }
+    for (one, other, action) in [
+        ("listen 443 ssl;", "listen 10.0.0.1:443 ssl;\nlisten 127.0.0.1:443 ssl;", "restart\n"),
+        ("server { listen 80; }", "server { listen\t10.0.0.1:80; }", "restart\n"),
+        ("listen *:80;", "listen 10.0.0.1;", "restart\n"),
+        ("listen 80;", "listen '0.0.0.0:80';", "reload\n"),
+        ("listen 80;", "listen 10.0.0.1:81;", "reload\n"),
+        ("listen 80;", "listen unix:/run/nginx.sock;", "reload\n"),
+        ("listen 10.0.0.1:80; # ; listen 80;", "listen 10.0.0.2:80;", "reload\n"),
+    ] {
+        site.write("a/nginx.conf", one);
+        site.write("b/nginx.conf", other);
+        let decided = Command::new("sh").args(["-c", &script]).current_dir(site.path("")).output().unwrap();
+        assert_eq!(String::from_utf8(decided.stdout).unwrap(), action.repeat(2), "{one} {other}");
+    }
+}
