@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -226,7 +227,7 @@ impl<'a> Cluster<'a> {
 
     /// Gets those contents of some files of each host that are not here yet.
     fn fetch(&mut self, files: impl Fn(&HostState) -> Option<&Snapshot>) -> Result<(), Failure> {
-        let replies = self.ask(|name, host| {
+        let replies = self.ask_within(TRANSFER_LIMIT, |name, host| {
             let mut script = String::new();
             for (path, file) in files(host).iter().flat_map(|files| files.stored_on(name)) {
                 if self.reader.objects.get(file).is_none() {
@@ -261,10 +262,17 @@ impl<'a> Cluster<'a> {
 
     /// Runs a script that changes nothing on each host that answers, unless it is empty.
     pub(super) fn ask(&self, script: impl Fn(&str, &HostState) -> String) -> Result<BTreeMap<String, String>, Failure> {
+        self.ask_within(LIMIT, script)
+    }
+
+    fn ask_within(
+        &self,
+        limit: Duration,
+        script: impl Fn(&str, &HostState) -> String,
+    ) -> Result<BTreeMap<String, String>, Failure> {
         let scripts = self.hosts.iter().map(|(name, host)| (&self.fleet.machines[name], script(name, host)));
         let (scripts, topology) = (scripts.filter(|(_, script)| !script.is_empty()).collect::<Vec<_>>(), self.name());
         let replies = map_waiting(&scripts, |(machine, script)| {
-            let limit = if script.starts_with("fetch") { TRANSFER_LIMIT } else { LIMIT };
             let reply = call(machine, topology, script, limit);
             reply.map(|text| (machine.name.clone(), text)).map_err(|why| unusable(&machine.name, &why).into())
         });
