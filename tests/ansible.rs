@@ -114,7 +114,7 @@ fn a_playbook_is_nothing_to_compare() {
 #[test]
 fn the_playbook_has_a_variable_for_each_option_of_apply() {
     // The playbook sets these itself, or they concern a topology and not an output folder.
-    const OTHERS: [&str; 9] = ["local", "out", "yes", "dry-run", "verbose", "deployed", "new-secrets", "color", "help"];
+    const OTHERS: [&str; 8] = ["local", "out", "yes", "dry-run", "verbose", "deployed", "new-secrets", "help"];
     let folder = example();
     assert!(hacc(folder.path(), &["build", "--ansible", "ansible"]).status.success());
     let read = |name: &str| fs::read_to_string(folder.path().join("ansible").join(name)).unwrap();
