@@ -58,6 +58,7 @@ fn a_default_name_is_no_start_if_the_commands_leave_it_in_doubt() {
         ("docker compose build\nssh vm docker compose up -d", Error),
         ("docker compose up -d \"$@\"", Warning),
         ("docker compose up -d app", Warning),
+        ("docker compose up --no-start", Warning),
     ] {
         let files = [("compose.yaml", compose), ("haproxy.cfg", config.as_str()), ("do.sh", script)];
         assert_eq!(shown("file-refused", ".", &files), Some(expected), "{script}");
@@ -89,6 +90,7 @@ fn a_start_that_hacc_does_not_follow_is_neither_proved_nor_imported() {
         ("up -d", None),
         ("up -d job", Some("up.sh:1 starts only some services")),
         ("run -d job", Some("up.sh:1 starts only some services")),
+        ("up --no-start", Some("up.sh:1 only creates containers")),
         ("up -d --scale job=4", Some("up.sh:1 scales a service")),
         ("up -d \"$@\"", Some("up.sh:1 has an argument that hacc cannot expand")),
         ("-f compose.yaml -f /etc/shop/site.yml up", Some("another Compose file can change")),

@@ -270,7 +270,7 @@ impl Folder {
         found.sort();
         let mut survey = Survey::of(world, &found, &map, mounted);
         drop(found);
-        survey.take_workflows(world, &folder.skipped);
+        survey.take_commands(world, &folder.skipped);
         if let Some(rendered) = world.rendered() {
             survey.take_rendered(world, rendered, (&map, folder.skipped.as_slice()));
         }

@@ -12,10 +12,14 @@ use super::unchecked::{self, Unchecked, UncheckedReason};
 use super::walk::Found;
 use super::{FileType, Kind, LOOK_AT, Mapping, Skip, Skipped, Take, Text, Why, map, mounted, own, quoted, text};
 use crate::readers::among;
-use crate::readers::started::MANUALS;
+use crate::readers::started::{Commands, MANUALS, PROGRAMS};
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT};
 use crate::source::{Encoding, Generated};
+use crate::threads;
 use crate::world::World;
+
+/// Bytes of a file in which hacc looks for commands.
+const WITH_COMMANDS: usize = 1 << 20;
 
 /// What a file is, how hacc knows, and its text; or why it is not read.
 type Decision = Result<(Kind, Why, Text), Skip>;
@@ -29,6 +33,8 @@ pub(super) struct Survey {
     pub quoted: BTreeMap<Utf8PathBuf, Kind>,
     pub hints: Hints,
     pub generated: BTreeMap<Utf8PathBuf, Arc<Generated>>,
+    /// The files that are still to be read, only for their commands.
+    with_commands: Vec<Utf8PathBuf>,
 }
 
 impl Survey {
@@ -82,9 +88,11 @@ impl Survey {
             if among("ini properties tf toml", name.ending()) || name.plain == "vagrantfile" {
                 self.other(path, &name, &beginning(start().unwrap_or_default()));
             } else if name.plain.starts_with("readme") || among("justfile makefile", &name.plain) {
-                self.hints.add(path, &beginning(start().unwrap_or_default()));
-            } else if among(MANUALS, name.ending()) || among("mk ps1", name.ending()) || name.plain == "jenkinsfile" {
-                self.commands(world, path);
+                self.note(path, &beginning(start().unwrap_or_default()));
+            } else if [MANUALS, PROGRAMS, "mk ps1"].iter().any(|list| among(list, name.ending()))
+                || among("jenkinsfile rakefile", &name.plain)
+            {
+                self.with_commands.push(path.to_owned());
             }
             return Err(Skip::Other);
         }
@@ -95,7 +103,7 @@ impl Survey {
             return Err(why);
         }
         if name.plain == "package.json" {
-            self.commands(world, path);
+            self.with_commands.push(path.to_owned());
         }
         let start = start()?;
         let whole = start.len() < LOOK_AT;
@@ -139,25 +147,45 @@ impl Survey {
         }
     }
 
-    /// Notes only the commands of a file.
-    fn commands(&mut self, world: &dyn World, path: &Utf8Path) {
-        self.hints.commands.add(path, &beginning(world.start(path, 4 * LOOK_AT).unwrap_or_default()));
+    /// Notes the hints in the beginning of a file. Its commands can come later.
+    fn note(&mut self, path: &Utf8Path, start: &str) {
+        self.hints.add(path, start);
+        // Large files of other formats are data.
+        let is_script = || start.starts_with("#!") || matches!(Name::of(path).format, Format::Foreign | Format::Yaml);
+        if start.len() > LOOK_AT / 2 && is_script() {
+            self.with_commands.push(path.to_owned());
+        }
     }
 
-    /// Adds the commands of GitHub's workflows, whose folder is not entered.
-    pub fn take_workflows(&mut self, world: &dyn World, skipped: &[Skipped]) {
+    /// Adds the commands of programs, of manuals, and of GitHub's workflows, whose folder is not entered.
+    pub fn take_commands(&mut self, world: &dyn World, skipped: &[Skipped]) {
+        let mut paths = std::mem::take(&mut self.with_commands);
         for folder in skipped.iter().filter(|of| of.path.ends_with(".github")).map(|of| of.path.join("workflows")) {
-            for entry in world.entries(&folder, ADOPTED_FILES).unwrap_or_default() {
-                self.commands(world, &folder.join(entry.name));
+            let entries = world.entries(&folder, ADOPTED_FILES).unwrap_or_default();
+            paths.extend(entries.into_iter().map(|entry| folder.join(entry.name)));
+        }
+        let each = threads::map_chunks(&paths, 64, |paths| {
+            let mut commands = Commands::default();
+            for path in paths {
+                let bytes = world.start(path, WITH_COMMANDS).unwrap_or_default();
+                if Commands::can_be_in(&bytes) {
+                    commands.add(path, &beginning(bytes));
+                }
             }
+            commands
+        });
+        for commands in each {
+            self.hints.commands.append(commands);
         }
     }
 
     /// Notes what a file holds that is not read.
     fn other(&mut self, path: &Utf8Path, name: &Name, text: &str) {
         if name.unused.is_some() || !matches!(name.format, Format::Json | Format::Source | Format::Notes) {
-            self.hints.add(path, text);
+            self.note(path, text);
             self.unchecked.extend(unchecked::in_other(path, name, text));
+        } else if name.format == Format::Source {
+            self.hints.commands.add(path, text);
         }
     }
 }

@@ -29,6 +29,14 @@ pub enum Effect {
     UnknownArgument,
     /// `-f` with a file that is not there.
     UnreadFile,
+    /// `-f` with more or fewer files than hacc has merged.
+    OtherFiles,
+    /// `REPLICAS=1 docker compose up`.
+    SetsVariable,
+    /// `create` or `up --no-start`, without a `start`.
+    OnlyCreates,
+    /// A program, a task of Ansible with a condition, or a command in an unknown folder.
+    Unfollowed,
 }
 
 impl fmt::Display for Effect {
@@ -40,6 +48,10 @@ impl fmt::Display for Effect {
             Self::OneOff => "starts a one-off container",
             Self::UnknownArgument => "has an argument that hacc cannot expand",
             Self::UnreadFile => "names a Compose file that hacc has not read",
+            Self::OtherFiles => "starts another set of Compose files",
+            Self::SetsVariable => "can set a variable of the Compose files",
+            Self::OnlyCreates => "only creates containers",
+            Self::Unfollowed => "may start services in a way that hacc cannot read",
         })
     }
 }
@@ -63,7 +75,14 @@ pub struct Amendment {
 
 impl Amendment {
     /// What the commands for the files `own` change, or else those for the first one. `None`: one starts the project as it is written.
-    pub(super) fn of(uses: &[&Use<'_>], own: &[usize], alone: &BTreeMap<usize, &Project>) -> Option<Self> {
+    ///
+    /// `loose`: see [`Uses::loose`](super::uses::Uses::loose). `differs`: what a start of all services changes in their files.
+    pub(super) fn of(
+        (uses, loose): (&[&Use<'_>], &[&(Use<'_>, bool)]),
+        own: &[usize],
+        alone: &BTreeMap<usize, &Project>,
+        differs: &dyn Fn(&Use<'_>) -> Option<Effect>,
+    ) -> Option<Self> {
         let scalings: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.scales()).take(MAX_COMPARED).collect();
         let mut starts: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.may_start()).collect();
         if starts.is_empty() {
@@ -71,11 +90,15 @@ impl Amendment {
         } else if starts.iter().any(|used| used.has_all(own)) {
             starts.retain(|used| used.has_all(own));
         }
+        if starts.is_empty() {
+            return Self::of_loose(loose, &services(own.iter(), alone));
+        }
+        let is_held = !uses.iter().any(|used| used.is("start"));
         let mut each = Vec::new();
         for start in starts {
-            let projects = own.iter().chain(&start.files).filter_map(|n| alone.get(n));
-            let services: Vec<&Service> = projects.flat_map(|project| &project.services).collect();
-            each.push(Self::by(start, &scalings, &services)?);
+            let services = services(own.iter().chain(&start.files), alone);
+            let other = if is_held && start.is("create") { Some(Effect::OnlyCreates) } else { differs(start) };
+            each.push(Self::by(start, &scalings, &services, other)?);
         }
         // Of a certain start, hacc knows more.
         each.sort_by_key(|one| one.is_uncertain);
@@ -88,7 +111,25 @@ impl Amendment {
         })
     }
 
-    fn by(start: &Use<'_>, scalings: &[&Use<'_>], services: &[&Service]) -> Option<Self> {
+    /// The same for commands that hacc cannot follow, or that can be for another project.
+    fn of_loose(loose: &[&(Use<'_>, bool)], services: &[&Service]) -> Option<Self> {
+        let mut each = Vec::new();
+        for (start, is_sure) in loose.iter().copied() {
+            let Some(one) = Self::by(start, &[], services, start.command.is_opaque.then_some(Effect::Unfollowed))
+            else {
+                if *is_sure {
+                    return None;
+                }
+                continue;
+            };
+            let (unstarted, left_out) = (BTreeSet::new(), vec![BTreeSet::new()]);
+            each.push(Self { effect: Effect::Unfollowed, unstarted, left_out, is_uncertain: *is_sure, ..one });
+        }
+        each.into_iter().min_by_key(|one| !one.is_uncertain)
+    }
+
+    /// `other`: its effect if its arguments have none.
+    fn by(start: &Use<'_>, scalings: &[&Use<'_>], services: &[&Service], other: Option<Effect>) -> Option<Self> {
         let command = start.command;
         // The name of a stack is often a variable.
         let is_stack = command.verb == Verb::Deploy;
@@ -104,18 +145,18 @@ impl Amendment {
             None => Effect::UnknownArgument,
             Some(names) if !names.is_empty() => Effect::SomeServices,
             _ if start.is("run") => Effect::OneOff,
-            _ if start.is_whole => return None,
+            _ if start.is_whole => other?,
             _ => Effect::UnreadFile,
         };
         let (source, line) = scaling.map_or((&command.source, start.line), |used| (&used.command.source, used.line));
-        let is_uncertain = unstarted.is_none() || !start.is_whole;
+        let is_uncertain = unstarted.is_none() || !start.is_whole || matches!(other, Some(Effect::OnlyCreates));
         let unstarted = unstarted.unwrap_or_default();
         Some(Self { source: source.clone(), line, effect, left_out: vec![unstarted.clone()], unstarted, is_uncertain })
     }
 
     /// Whether a list of the files from the user answers it.
     pub(super) fn is_question(&self) -> bool {
-        matches!(self.effect, Effect::UnknownArgument | Effect::UnreadFile)
+        matches!(self.effect, Effect::UnknownArgument | Effect::UnreadFile | Effect::OtherFiles | Effect::Unfollowed)
     }
 
     /// Whether its commands name the services that they start, or can do so.
@@ -130,20 +171,25 @@ impl fmt::Display for Amendment {
     }
 }
 
+fn services<'n, 'p>(files: impl Iterator<Item = &'n usize>, alone: &BTreeMap<usize, &'p Project>) -> Vec<&'p Service> {
+    files.filter_map(|n| alone.get(n).copied()).flat_map(|project| &project.services).collect()
+}
+
 /// The `run`, `create` and `start` that decide which services of the files `own` start.
 fn without_up<'u, 'c>(uses: &[&'u Use<'c>], own: &[usize]) -> Vec<&'u Use<'c>> {
     let mut all: Vec<_> = uses.iter().copied().filter(|used| used.files == own).collect();
     // A `start` without a `create` follows an `up` by hand. One without names starts what was created.
     let is_created = all.iter().any(|used| used.is("create"));
-    let is_bare = all.iter().any(|used| used.is("start") && used.command.arguments.len() == 1);
-    all.retain(|used| used.is("run") || (is_created && used.is(if is_bare { "create" } else { "start" })));
+    let is_bare = |used: &Use<'_>| used.command.arguments.iter().skip(1).all(|word| word.starts_with('-'));
+    let picks = all.iter().filter(|used| used.is("start")).map(|used| !is_bare(used)).min() == Some(true);
+    all.retain(|used| used.is("run") || (is_created && used.is(if picks { "start" } else { "create" })));
     all
 }
 
 /// The services that a plain `up` starts, and one with these arguments may not. `None`: an argument is unknown.
 fn unstarted(arguments: &[String], services: &[&Service]) -> Option<BTreeSet<String>> {
-    // A shell expands `mq{1,2}`.
-    let is_unknown = |word: &str| word.contains(['*', '{']);
+    // A shell expands `mq{1,2}`, and systemd `%i`.
+    let is_unknown = |word: &str| word.contains(['*', '{', '%']);
     let mut needs: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for service in services {
         needs.entry(service.name.written()).or_default().extend(needed(service));

@@ -5,9 +5,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
+use super::amendment::Effect;
 use super::commands::Verb;
 use super::uses::{Use, Uses, default_files, number};
 use super::{Amendment, Commands, Environment, Evidence, Invocation, MANUALS, MAX_COMPARED, Purpose, names};
@@ -83,7 +84,8 @@ pub(in crate::readers) fn choose(
         folders.entry(files[*n].parent()).or_default().push(*n);
     }
     let uses = Uses::new(files, commands);
-    let mut choice = Choice { folder, alone, outlines, anywhere, folders, uses, merged: FxHashSet::default() };
+    let mut choice =
+        Choice { folder, alone, outlines, anywhere, folders, commands, uses, merged: FxHashSet::default() };
     // Each with the number of the statement that lists its files.
     let mut forms: Vec<(Vec<usize>, Option<usize>)> = Vec::new();
     for (n, stated) in folder.stated.iter().enumerate() {
@@ -135,6 +137,7 @@ struct Choice<'a> {
     outlines: BTreeMap<usize, Outline<'a>>,
     anywhere: FxHashSet<Name<'a>>,
     folders: BTreeMap<&'a Utf8Path, Vec<usize>>,
+    commands: &'a Commands,
     uses: Uses<'a>,
     /// The files of the default forms.
     merged: FxHashSet<usize>,
@@ -242,10 +245,37 @@ impl Choice<'_> {
     }
 
     /// What the commands change. Those of tests do not count.
-    fn amendment(&self, own: &[usize], purpose: Purpose) -> Option<Amendment> {
-        let mut uses: Vec<&Use<'_>> = self.uses.of(own[0]).collect();
-        uses.retain(|used| purpose != Purpose::Runs || !names::runs_tests(self.folder, &used.command.source));
-        Amendment::of(&uses, own, self.alone)
+    fn amendment(&self, own: &[usize], purpose: Purpose, env_files: &[Utf8PathBuf]) -> Option<Amendment> {
+        let counts = |used: &Use<'_>| purpose != Purpose::Runs || !names::runs_tests(self.folder, &used.command.source);
+        let uses: Vec<_> = self.uses.of(own[0]).filter(|used| counts(used)).collect();
+        let loose = own.iter().filter_map(|n| self.uses.loose.get(n)).flatten();
+        let loose: Vec<_> = loose.filter(|(used, _)| counts(used)).collect();
+        let variables: Vec<&str> = own.iter().flat_map(|n| self.variables(*n)).collect();
+        let of_env = self.uses.defaults.get(self.folder.files[own[0]].parent());
+        let differs = |start: &Use<'_>| {
+            let files = of_env.filter(|_| start.command.files.is_empty()).unwrap_or(&start.files);
+            if self.merged.contains(&own[0]) && files != own {
+                return Some(Effect::OtherFiles);
+            }
+            let set = self.commands.variables.get(&start.command.source);
+            let is_set = |name: &&str| set.is_some_and(|set| set.contains(*name) || set.contains("*"));
+            let has_other_values = !variables.is_empty() && start.env_files() != env_files;
+            (has_other_values || variables.iter().any(is_set)).then_some(Effect::SetsVariable)
+        };
+        Amendment::of((&uses, &loose), own, self.alone, &differs)
+    }
+
+    /// The variables of a file for which hacc takes a default, or the value in `.env`.
+    fn variables(&self, n: usize) -> Vec<&str> {
+        let known: FxHashSet<&str> = self.alone[&n].variables.iter().map(|of| of.name.written()).collect();
+        let each = self.folder.files[n].text.split('$').skip(1).filter_map(|after| {
+            let inner = after.trim_start_matches('{');
+            let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(inner.len());
+            let (name, rest) = inner.split_at(end);
+            let has_default = after.starts_with('{') && rest.trim_start_matches(':').starts_with(['-', '+']);
+            (has_default || known.contains(name)).then_some(name)
+        });
+        each.collect()
     }
 
     /// The first command that builds or pushes the images of a file, unless another one needs its containers.
@@ -298,6 +328,7 @@ impl Choice<'_> {
         };
         let starts = uses.clone().filter(|of| of.command.verb <= Verb::Up && of.files == own);
         let env_files: BTreeSet<Vec<_>> = starts.map(Use::env_files).collect();
+        let env_files = env_files.first().filter(|_| env_files.len() == 1).cloned().unwrap_or_default();
         Invocation {
             purpose: if is_fragment { purpose.max(Purpose::Part) } else { purpose },
             evidence,
@@ -309,8 +340,8 @@ impl Choice<'_> {
             base: base.min_by_key(|n| !self.merged.contains(n)),
             is_open: is_fragment || beside.len() > MAX_COMPARED || near.iter().any(is_needed) || is_completed,
             is_amended: uses.clone().any(|of| of.command.amends),
-            amendment: self.amendment(&own, purpose),
-            env_files: env_files.first().filter(|_| env_files.len() == 1).cloned().unwrap_or_default(),
+            amendment: self.amendment(&own, purpose, &env_files),
+            env_files,
             other_hosts: near.iter().flat_map(|n| &outlines[n].hosts).map(|name| name.to_ascii_lowercase()).collect(),
             files: own,
         }

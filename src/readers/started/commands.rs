@@ -8,7 +8,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use memchr::memmem;
 use rustc_hash::FxHashMap;
 
-use super::MANUALS;
+use super::{MANUALS, programs};
 use crate::readers::among;
 use crate::readers::shell::is_shell;
 
@@ -20,7 +20,7 @@ const WITH_VALUE: &str =
     "--ansi --context --host --log-level --parallel --profile --progress --project-directory --project-name -H -p";
 
 /// Editors and wikis turn the quotes of a manual into curly ones.
-const BETWEEN_WORDS: [char; 13] = [' ', '\t', '=', '"', '\'', ',', '[', ']', '“', '”', '„', '‘', '’'];
+pub(super) const BETWEEN_WORDS: [char; 13] = [' ', '\t', '=', '"', '\'', ',', '[', ']', '“', '”', '„', '‘', '’'];
 
 /// What a command does with its files; the strongest evidence first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,8 +53,10 @@ pub(super) struct Command {
     pub has_more: bool,
     /// Whether it is `COMPOSE_FILE` of a `.env`, which replaces the default files.
     pub is_default: bool,
-    /// Whether its file also has `docker service update` or `docker service scale`.
+    /// Whether its file also has `docker service update` or `docker service scale`; or a task stops or scales services.
     pub amends: bool,
+    /// Whether hacc sees only that it starts Compose, but not how.
+    pub is_opaque: bool,
     /// Whether it is no sign of a start: it is commented out, or it only stops or inspects containers.
     pub is_idle: bool,
     /// Its words from `up`, `run`, `create` or `start` on, or only `scale`. Other commands have none.
@@ -72,6 +74,8 @@ pub(in crate::readers) struct Commands {
     pub(super) deploys: bool,
     /// The `project_src` of the tasks of Ansible that start all services.
     pub(super) started_whole: BTreeSet<String>,
+    /// The variables that each text sets. `*`: it exports those of another file.
+    pub(super) variables: BTreeMap<Utf8PathBuf, BTreeSet<String>>,
 }
 
 /// What the lines of a text have defined so far.
@@ -94,18 +98,27 @@ impl Scope {
 }
 
 impl Commands {
+    /// Whether a text can have a command.
+    pub fn can_be_in(text: &[u8]) -> bool {
+        // `ompose` in UTF-16 is for PowerShell.
+        let parts = ["ompose", "COMPOSE", "stack deploy", "docker_service", "o\0m\0p\0o\0s\0e"];
+        parts.iter().any(|part| memmem::find(text, part.as_bytes()).is_some())
+    }
+
+    /// Adds the commands of other texts.
+    pub fn append(&mut self, other: Self) {
+        self.all.extend(other.all);
+        self.deploys |= other.deploys;
+        self.started_whole.extend(other.started_whole);
+        self.variables.extend(other.variables);
+    }
+
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
-        if !has("compose") && !has("COMPOSE") && !has("stack deploy") {
+        if !Self::can_be_in(text.as_bytes()) {
             return;
         }
-        self.deploys |= has("stack deploy");
-        let name = path.file_name().unwrap_or_default();
-        let is_make = name.eq_ignore_ascii_case("makefile") || path.extension() == Some("mk");
-        // In a manual, `#` is a prompt. The comments of a Compose file tell how to start it.
-        let is_manual = path.extension().is_some_and(|end| end == "txt" || among(MANUALS, end));
-        let explains = is_manual || name == "README" || text.starts_with("services:") || has("\nservices:");
-        let mut context = Command {
+        let context = Command {
             source: path.to_owned(),
             folder: String::new(),
             files: Vec::new(),
@@ -114,14 +127,36 @@ impl Commands {
             has_more: false,
             is_default: false,
             amends: has("service update") || has("service scale"),
+            is_opaque: false,
             is_idle: false,
             arguments: Vec::new(),
             project_src: None,
         };
-        if has("docker_compose") {
-            self.add_tasks(text, &context);
+        if !programs::is_program(path, text) {
+            if has("docker_compose") || has("docker_service") {
+                self.add_tasks(text, &context);
+            }
+            if has("compose") || has("COMPOSE") || has("stack deploy") {
+                self.add_lines(path, text, context);
+            }
+        } else if let Some((number, files)) = programs::start(path, text) {
+            let arguments = vec!["up".to_owned()];
+            self.all.insert(Command { files, verb: Verb::Up, is_opaque: true, arguments, ..context }, number);
         }
-        let mut scope = Scope::default();
+    }
+
+    fn add_lines(&mut self, path: &Utf8Path, text: &str, mut context: Command) {
+        let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
+        self.deploys |= has("stack deploy");
+        let name = path.file_name().unwrap_or_default();
+        let is_make = name.eq_ignore_ascii_case("makefile") || path.extension() == Some("mk");
+        // In a manual, `#` is a prompt. The comments of a Compose file tell how to start it.
+        let is_manual = path.extension().is_some_and(|end| end == "txt" || among(MANUALS, end));
+        let explains = is_manual || name == "README" || text.starts_with("services:") || has("\nservices:");
+        let (mut scope, mut set) = (Scope::default(), BTreeSet::new());
+        // Compose reads `.env` too.
+        let exports = ["set -a", "allexport", "export $(", "EnvironmentFile="].into_iter().any(has);
+        set.extend((exports && !explains && !has(" .env") && !has("/.env")).then(|| "*".to_owned()));
         for (number, written) in joined(text) {
             let line = written.trim_start_matches([' ', '\t', '#', '@', '>']);
             let is_comment = written.trim_start().starts_with('#');
@@ -150,6 +185,10 @@ impl Commands {
                     scope.variables.insert(key.to_owned(), value);
                 }
             }
+            if !context.is_idle && (!explains || line.contains("compose ")) {
+                let names = line.rsplit('=').skip(1).filter_map(|before| before.rsplit(|c| !is_in_name(c)).next());
+                set.extend(names.map(str::to_owned));
+            }
             if let Some((function, _)) = line.split_once("()") {
                 scope.function = function.split_whitespace().next_back().map(str::to_owned);
             }
@@ -158,43 +197,8 @@ impl Commands {
                 scope.function = None;
             }
         }
-    }
-
-    /// Adds an `up` for each task of Ansible's modules for Compose that lists its services.
-    fn add_tasks(&mut self, text: &str, context: &Command) {
-        let indent = |line: &str| line.len() - line.trim_start_matches([' ', '-']).len();
-        let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim_end());
-        let mut lines = (1..).zip(lines).filter(|(_, line)| !line.is_empty()).peekable();
-        while let Some((number, head)) = lines.next() {
-            let depth = indent(head);
-            if !among("docker_compose: docker_compose_v2:", head[depth..].trim_start_matches("community.docker.")) {
-                continue;
-            }
-            let (mut values, mut key) = (FxHashMap::<&str, String>::default(), "");
-            while let Some((_, line)) = lines.next_if(|(_, line)| indent(line) > depth) {
-                let (own, value) = line.split_once(':').unwrap_or((key, line));
-                key = own.trim();
-                values.entry(key).or_default().push_str(&value.replace(BETWEEN_WORDS, " "));
-            }
-            let words = |key: &str| -> Vec<String> {
-                let value =
-                    expanded(&values.get(key).map_or_default(|raw| raw.replace("{{", "${")), &FxHashMap::default());
-                value.split_whitespace().filter(|word| *word != "-").map(str::to_owned).collect()
-            };
-            let has = |key: &str, list: &str| words(key).iter().any(|word| among(list, word));
-            let is_up = !has("state", "absent restarted stopped") && !has("stopped", "true yes");
-            let Some(written) = values.get("project_src").filter(|_| is_up) else { continue };
-            let (written, mut arguments) = (written.replace(' ', ""), words("services"));
-            if arguments.is_empty() {
-                self.started_whole.insert(written);
-                continue;
-            }
-            arguments.insert(0, "up".to_owned());
-            arguments.extend(has("dependencies", "false no").then(|| "--no-deps".to_owned()));
-            let (folder, files, project_src) = (words("project_src").join(" "), words("files"), Some(written));
-            let command = Command { folder, files, verb: Verb::Up, arguments, project_src, ..context.clone() };
-            self.all.entry(command).or_insert(number);
-        }
+        set.extend(scope.variables.into_keys().filter(|_| !explains));
+        self.variables.insert(path.to_owned(), set);
     }
 
     /// Adds the commands of a line, and follows its `cd`.
@@ -371,7 +375,7 @@ fn assignment<'l>(line: &'l str, is_make: bool, variables: &FxHashMap<String, St
 }
 
 /// The line with the values of its variables.
-fn expanded(line: &str, variables: &FxHashMap<String, String>) -> String {
+pub(super) fn expanded(line: &str, variables: &FxHashMap<String, String>) -> String {
     let (mut out, mut rest) = (String::new(), line);
     while let Some((before, after)) = rest.split_once('$').filter(|_| out.len() <= LONGEST) {
         out.push_str(before);

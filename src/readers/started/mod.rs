@@ -2,6 +2,8 @@
 //!
 //! ```text
 //! commands  what scripts, Makefiles, workflows, manuals and `.env` do with Compose files
+//! tasks     the same for Ansible's modules
+//! programs  where Python, Go and the like start Compose
 //! uses      the files that each of these commands means
 //! names     what the words of a path say
 //! choice    the files that one `docker compose` merges, and whether Swarm runs them
@@ -19,7 +21,9 @@ mod files;
 mod hosts;
 mod links;
 pub(super) mod names;
+mod programs;
 mod spare;
+mod tasks;
 #[cfg(test)]
 mod tests;
 mod uses;
@@ -38,6 +42,7 @@ pub(super) use choice::choose;
 pub(super) use commands::Commands;
 pub(super) use hosts::{documented, whole_folders};
 pub use links::Link;
+pub(super) use programs::PROGRAMS;
 pub(super) use spare::spare;
 
 /// With more Compose files in one folder or for one pattern, hacc does not compare them: each may be an overlay.

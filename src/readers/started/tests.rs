@@ -225,6 +225,10 @@ fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
         ("create; docker compose start db", "starts only some services: web"),
         ("up --no-start; docker compose start db", "starts only some services: web"),
         ("create db; docker compose start", "starts only some services: web"),
+        ("create db; docker compose start --wait", "starts only some services: web"),
+        ("up --no-start db", "starts only some services: web"),
+        ("up --no-start", "only creates containers: "),
+        ("up --no-start db; docker compose up -d", ""),
         ("create; docker compose start db; docker compose start", ""),
         ("stop db; docker compose start db", ""),
         ("up -d \"$@\"", "has an argument that hacc cannot expand: "),
@@ -243,6 +247,85 @@ fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
         });
         assert_eq!(said, expected, "{arguments}");
     }
+}
+
+const UNFOLLOWED: &str = "may start services in a way that hacc cannot read";
+
+/// The effect of the amendment of the first project, and whether that project can have an error.
+fn amended(files: &[(&str, &str)]) -> (String, bool) {
+    let read = repository(files, &[]);
+    let project = &read.folder.projects[0];
+    (project.amendment.as_ref().map_or_default(|amendment| amendment.effect.to_string()), project.is_started())
+}
+
+#[test]
+fn a_start_from_a_program_is_not_followed() {
+    for (path, text, starts) in [
+        ("up.py", "subprocess.run([\n  'docker',\n  'compose',\n  'up',\n] + names)", true),
+        ("tools/up.py", "run(f\"docker compose up -d {names}\")", true),
+        ("up.py", "from python_on_whales import docker\ndocker.compose.up(['db'])", true),
+        ("up.py", "from testcontainers.compose import DockerCompose", true),
+        ("bin/up", "#!/usr/bin/env python3\nrun(['docker-compose', 'up'] + names)", true),
+        ("up.go", "exec.Command(\"docker\", \"compose\", \"-f\", file, \"up\")", true),
+        ("up.mjs", "await $`docker compose up ${name}`", true),
+        ("up.rb", "system \"sudo docker-compose up #{name}\"", true),
+        ("up.py", "run('docker compose -f compose.tools.yaml up')", false),
+        ("up.py", "run('docker compose logs')", false),
+        ("app.py", "# docker compose up db\nprint('docker compose up db')", false),
+        ("app.py", "'''\nSet up with docker compose up.\n'''\nstatus = 'up'", false),
+        ("app.js", "const store = compose(up, down)('up')", false),
+        ("test_shop.py", "run('docker compose up db')", false),
+    ] {
+        let expected = if starts { UNFOLLOWED } else { "" };
+        assert_eq!(amended(&[("compose.yaml", WHOLE), (path, text)]), (expected.to_owned(), !starts), "{text}");
+        let with_script = [("compose.yaml", WHOLE), (path, text), ("up.sh", "docker compose up -d")];
+        assert_eq!(amended(&with_script), (String::new(), true), "{text}");
+    }
+}
+
+#[test]
+fn a_start_in_an_unknown_folder_can_be_for_the_projects_near_it() {
+    let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
+    for (path, text, expected) in [
+        ("bin/up.sh", "cd \"$1\"\ndocker compose up -d db", UNFOLLOWED),
+        ("bin/up.sh", "docker compose -f \"$1\" up -d", UNFOLLOWED),
+        ("bin/up.sh", "cd \"$1\"\ndocker compose up -d", ""),
+        ("bin/up.sh", "cd \"$1\"\ndocker compose up -d db\ndocker compose up -d", ""),
+        ("bin/up.sh", "docker compose -f /srv/other.yml up -d db", ""),
+        ("tasks.yml", "- docker_compose:\n    project_src: '{{ home }}'\n    services: [db]\n", UNFOLLOWED),
+    ] {
+        let said = amended(&[("shop/compose.yaml", &compose), (path, text)]);
+        assert_eq!(said, (expected.to_owned(), expected.is_empty()), "{text}");
+        // Among several projects, it shows nothing about the start of one.
+        assert!(amended(&[("shop/compose.yaml", &compose), ("wiki/compose.yaml", OTHER), (path, text)]).1, "{text}");
+    }
+    let own = [("shop/compose.yaml", WHOLE), ("wiki/compose.yaml", OTHER), ("wiki/up.py", "run('docker compose up')")];
+    assert_eq!(amended(&own), (String::new(), true));
+}
+
+#[test]
+fn a_start_with_other_files_or_values_is_not_followed() {
+    let compose = format!("{WHOLE}    scale: ${{COUNT:-3}}\n");
+    let (files, value) = ("starts another set of Compose files", "can set a variable of the Compose files");
+    for (script, expected) in [
+        ("docker compose up", ""),
+        ("docker compose -f compose.yaml up", files),
+        ("COUNT=1 docker compose up", value),
+        ("export COUNT=1\ndocker compose up", value),
+        ("export OTHER=1\ndocker compose up", ""),
+        ("set -a\n. ./site.env\ndocker compose up", value),
+        ("set -a\n. ./.env\ndocker compose up", ""),
+        ("docker compose --env-file a.env up\ndocker compose --env-file b.env up", value),
+    ] {
+        let said = amended(&[("compose.yaml", &compose), ("compose.override.yaml", PART), ("up.sh", script)]);
+        assert_eq!(said, (expected.to_owned(), true), "{script}");
+    }
+}
+
+#[test]
+fn a_start_at_the_end_of_a_long_file_counts() {
+    let makefile = "# a comment\n".repeat(10_000) + "up:\n\tdocker compose up --scale db=1\n";
+    assert_eq!(amended(&[("compose.yaml", WHOLE), ("Makefile", &makefile)]).0, "scales a service");
 }
 
 #[test]
@@ -271,8 +354,24 @@ fn a_start_is_found_however_compose_is_called() {
         ("tasks.yml", task("services: [db, '{{ more }}']").as_str(), unknown),
         ("tasks.yml", task("services: [db, web]").as_str(), ""),
         ("tasks.yml", task("services: [grafana, db]").as_str(), ""),
-        ("tasks.yml", task("services: '{{ all }}'").as_str(), ""),
-        ("tasks.yml", task("services: [db]\n    state: stopped").as_str(), ""),
+        ("tasks.yml", task("services: '{{ all }}'").as_str(), unknown),
+        ("tasks.yml", task("services: [db]\n    state: stopped").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("state: absent").as_str(), ""),
+        ("tasks.yml", task("state: '{{ state }}'").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("files: [compose.yaml]").as_str(), ""),
+        ("tasks.yml", task("files: '{{ files }}'").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("profiles: [tools]").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("pull: always\n  when: is_first").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("pull: always\n  with_items: [a]").as_str(), UNFOLLOWED),
+        ("tasks.yml", task("pull: always\n- ping:\n  when: is_first").as_str(), ""),
+        ("tasks.yml", task("services: [grafana]\n  when: is_first").as_str(), ""),
+        ("tasks.yml", [task("pull: always"), task("pull: never\n  when: is_new")].concat().as_str(), ""),
+        ("tasks.yml", [task("pull: always"), task("scale:\n      web: 0")].concat().as_str(), UNFOLLOWED),
+        ("tasks.yml", "- when: a\n  block:\n    - docker_compose:\n        project_src: .\n", UNFOLLOWED),
+        ("tasks.yml", "- docker_compose: project_src=. services=db\n", UNFOLLOWED),
+        ("tasks.yml", "- docker_compose:\n    definition: '{{ merged }}'\n", UNFOLLOWED),
+        ("vars.yml", "docker_compose:\n  version: 2\n", ""),
+        ("shop@.service", "ExecStart=/usr/bin/docker compose up %i", unknown),
         ("tasks.yml", [task("services: [db]"), task("state: present")].concat().as_str(), ""),
     ] {
         let read = repository(&[("compose.yaml", &compose), (path, text)], &[]);

@@ -12,6 +12,7 @@ use crate::readers::folder::{File, FileType};
 use crate::readers::names::{clean, glob_matcher};
 
 /// A command whose files were found.
+#[derive(Clone)]
 pub(super) struct Use<'a> {
     pub command: &'a Command,
     pub line: usize,
@@ -65,6 +66,8 @@ pub(super) struct Uses<'a> {
     all: Vec<Use<'a>>,
     /// The numbers of the uses of each file.
     named: FxHashMap<usize, Vec<usize>>,
+    /// For each file, the starts that may mean it but that hacc cannot follow; each with whether no other folder can be meant.
+    pub loose: FxHashMap<usize, Vec<(Use<'a>, bool)>>,
     /// Files that are named first, or alone.
     pub firsts: FxHashSet<usize>,
     /// The files with which each one is named.
@@ -80,7 +83,7 @@ impl<'a> Uses<'a> {
         let compose = (0..files.len()).filter(|n| files[*n].kind == FileType::COMPOSE).collect();
         let mut uses = Self { files, compose, ..Self::default() };
         for (command, line) in &commands.all {
-            if command.project_src.as_ref().is_none_or(|folder| !commands.started_whole.contains(folder)) {
+            if command.amends || command.project_src.as_ref().is_none_or(|of| !commands.started_whole.contains(of)) {
                 uses.resolve(command, *line);
             }
         }
@@ -109,6 +112,50 @@ impl<'a> Uses<'a> {
         self.compose.iter().copied().filter(|n| is_named && fits(&files[*n].path)).take(MAX_COMPARED).collect()
     }
 
+    /// Whether a file has the first service of a task. Another command can mean any file.
+    fn has_service(&self, n: usize, command: &Command) -> bool {
+        let first = command.arguments.get(1).filter(|first| command.project_src.is_some() && !first.contains('*'));
+        let mut keys = self.files[n].text.lines().filter_map(|line| line.trim().split_once(':'));
+        first.is_none_or(|first| keys.any(|(key, _)| key == first.as_str()))
+    }
+
+    /// The files that a command in the folder `own` may mean: all below the nearest folder that has any, and the default files above.
+    fn near(&self, own: &Utf8Path, command: &Command) -> Vec<usize> {
+        let files = self.files;
+        let names = command.files.iter().take(MAX_COMPARED).filter_map(|path| path.rsplit('/').next());
+        let names: Vec<_> = names.map(glob_matcher).collect();
+        let fits = |n: &usize| {
+            let name = files[*n].path.file_name().unwrap_or_default();
+            (names.is_empty() || names.iter().any(|is| is(name))) && self.has_service(*n, command)
+        };
+        let below = |at: &Utf8Path| -> Vec<usize> {
+            let after = &self.compose[self.compose.partition_point(|n| files[*n].path.as_path() < at)..];
+            after.iter().copied().take_while(|n| files[*n].path.starts_with(at)).filter(fits).collect()
+        };
+        let mut near = own.ancestors().map(below).find(|all| !all.is_empty()).unwrap_or_default();
+        let above = own.ancestors().map(|at| default_files(files, at)).find(|all| !all.is_empty());
+        near.extend(above.into_iter().flatten().filter(fits));
+        near
+    }
+
+    /// Notes a command that hacc cannot follow, if it can start containers. `found`: the files to which its folder leads.
+    fn add_loose(&mut self, command: &'a Command, line: usize, found: Option<Vec<usize>>) {
+        let is_whole = command.files.len() <= 1;
+        let used = Use { command, line, files: Vec::new(), is_whole, from: Utf8PathBuf::new() };
+        if !used.may_start() && !used.scales() {
+            return;
+        }
+        let own = command.source.parent().unwrap_or(Utf8Path::new(""));
+        let meant = found.unwrap_or_else(|| self.near(own, command));
+        let is_sure = meant.iter().all(|n| self.files[*n].parent() == self.files[meant[0]].parent());
+        for n in meant {
+            let known = self.loose.entry(n).or_default();
+            if known.len() < MAX_COMPARED {
+                known.push((used.clone(), is_sure));
+            }
+        }
+    }
+
     /// Finds the files of a command. A script often runs in a folder above its own.
     fn resolve(&mut self, command: &'a Command, line: usize) {
         let own = command.source.parent().unwrap_or(Utf8Path::new(""));
@@ -121,15 +168,16 @@ impl<'a> Uses<'a> {
                 all = default_files(self.files, &from).into_iter().map(|n| vec![n]).collect();
             }
             // A task can be for a project that is not here: its folder has to lead to the file, or its first service.
-            let is_meant = |n: &usize| {
-                let mut keys = self.files[*n].text.lines().filter_map(|line| line.trim().split_once(':'));
-                command.project_src.is_none()
-                    || !own.starts_with(&from)
-                    || keys.any(|(key, _)| key == command.arguments[1])
-            };
+            let is_meant = |n: &usize| !own.starts_with(&from) || self.has_service(*n, command);
             all.iter().flatten().any(is_meant).then_some((from, all))
         });
-        let Some((from, all)) = found else { return };
+        let (from, all) = match found {
+            Some(found) if !command.is_opaque => found,
+            found => {
+                let entered = found.filter(|(from, _)| !own.starts_with(from));
+                return self.add_loose(command, line, entered.map(|(_, all)| all.concat()));
+            }
+        };
         let choices = all.iter().map(Vec::len).max().unwrap_or_default();
         let is_whole = all.iter().all(|matches| !matches.is_empty());
         // `FILES="$FILES -f $part/compose.yaml"` can have any of them, in any order.
