@@ -19,6 +19,7 @@ use crate::schema::value::amount;
 use crate::source::{SourceMap, Span};
 use crate::store::LockFile;
 use crate::system::{Gap, Part, Program, System};
+use crate::threads;
 use crate::topology;
 use crate::world::World;
 
@@ -189,13 +190,14 @@ fn answer(
     let failures = usize::from(arguments.failures);
     let Subject { clusters, cover, errors } = &subject;
     let told = |missed: &Missed<'_>| (if missed.is_unknown() { Level::Warning } else { Level::Error }, missed.told());
-    let proofs = clusters.iter().map(|Cluster { system, derived, findings, .. }| {
-        let defects = findings.defects();
-        let proof = prove(system, derived, &defects, &Question { failures, kind: None, inputs });
-        let missed: Vec<_> = missed(system, derived, &defects, inputs).iter().map(told).collect();
-        (proof, missed)
-    });
-    let proofs: Vec<(Proof, Vec<(Level, Diagnostic)>)> = proofs.collect();
+    let proofs: Vec<(Proof, Vec<(Level, Diagnostic)>)> =
+        threads::map(clusters.iter().collect(), |cluster: &Cluster| {
+            let Cluster { system, derived, findings, .. } = cluster;
+            let defects = findings.defects();
+            let proof = prove(system, derived, &defects, &Question { failures, kind: None, inputs });
+            let missed: Vec<_> = missed(system, derived, &defects, inputs).iter().map(told).collect();
+            (proof, missed)
+        });
     let has_entries = proofs.iter().any(|(proof, _)| !proof.entries.is_empty());
     if is_optional && !has_entries && errors.is_empty() {
         return None;
@@ -337,14 +339,14 @@ fn of_files(
     gaps.extend(
         tasks.map(|(path, _)| Gap::new(Part::All, Span::NONE, format!("hacc could not follow all of `{path}`"))),
     );
-    let mut clusters = Vec::new();
-    for ((deployment, adopted), findings) in read.deployments.iter().zip(&read.adopted).zip(each) {
+    let all: Vec<_> = read.deployments.iter().zip(&read.adopted).zip(each).collect();
+    let clusters = threads::map(all, |((deployment, adopted), findings)| {
         let mut system = adopted.for_proof();
         Unknowns::of(&adopted.folder).add_gaps(&mut system);
         system.gaps.extend(gaps.iter().cloned());
         let (name, derived) = (Some(deployment.name().to_owned()), Derived::of(&system));
-        clusters.push(Cluster { name, is_aside: deployment.is_aside(), system, derived, findings });
-    }
+        Cluster { name, is_aside: deployment.is_aside(), system, derived, findings }
+    });
     let cover = Cover::new(sources, &read.secret_places());
     leave(read);
     Ok((Some(Subject { clusters, cover, errors }), found))

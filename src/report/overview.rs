@@ -17,7 +17,14 @@ const LISTED: usize = 12;
 #[must_use]
 pub fn overview(clusters: &Clusters<'_>, sources: &SourceMap, items: &[Item<'_>]) -> String {
     let read = clusters.read;
-    let mut found: Vec<_> = clusters.deployments.iter().flat_map(|of| verdicts(of, sources, items)).collect();
+    // The findings in each file.
+    let mut by_file: BTreeMap<Span, Vec<&Item<'_>>> = BTreeMap::new();
+    for item in items.iter().filter(|item| item.level > Level::Advice) {
+        for file in item.diagnostic.labels.iter().filter_map(|at| read.folder.file_at(at.span)) {
+            by_file.entry(file.span).or_default().push(item);
+        }
+    }
+    let mut found: Vec<_> = clusters.deployments.iter().flat_map(|of| verdicts(of, sources, &by_file)).collect();
     found.sort_by_key(|(is_fine, _)| *is_fine);
     let mut lines: Vec<String> = found.into_iter().map(|(_, line)| line).collect();
     if lines.len() > LISTED {
@@ -37,11 +44,14 @@ pub fn overview(clusters: &Clusters<'_>, sources: &SourceMap, items: &[Item<'_>]
 }
 
 /// For each cluster: whether it has no findings, and its line.
-fn verdicts(deployed: &Deployed<'_>, sources: &SourceMap, items: &[Item<'_>]) -> Vec<(bool, String)> {
+fn verdicts(
+    deployed: &Deployed<'_>,
+    sources: &SourceMap,
+    by_file: &BTreeMap<Span, Vec<&Item<'_>>>,
+) -> Vec<(bool, String)> {
     let (adopted, system) = (deployed.adopted, deployed.system);
     let mut rules: BTreeMap<Id<Component>, BTreeSet<&str>> = BTreeMap::new();
-    let is_own = |item: &Item<'_>| item.diagnostic.labels.iter().any(|at| adopted.folder.file_at(at.span).is_some());
-    for item in items.iter().filter(|item| item.level > Level::Advice && is_own(item)) {
+    for item in adopted.folder.files.iter().filter_map(|file| by_file.get(&file.span)).flatten() {
         let Some(of) = rule(item.diagnostic.code) else { continue };
         let is_proof = matches!(of.check, crate::lint::Check::ProofOfFiles(_));
         if of.category != Category::Mistake || of.proof == Proof::Harmless && !is_proof {

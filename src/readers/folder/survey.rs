@@ -152,7 +152,7 @@ impl Survey {
         self.hints.add(path, start);
         // Large files of other formats are data.
         let is_script = || start.starts_with("#!") || matches!(Name::of(path).format, Format::Foreign | Format::Yaml);
-        if start.len() > LOOK_AT / 2 && is_script() {
+        if start.len() >= LOOK_AT - 4 && is_script() {
             self.with_commands.push(path.to_owned());
         }
     }

@@ -14,7 +14,7 @@ pub(in crate::readers) const PROGRAMS: &str =
 const LAUNCHERS: &str = "subprocess|system(|popen|child_process|execa|exec(|sh \"|sh '|os/exec|process::|processbuilder|open3|fabric|paramiko";
 
 /// Signs that a line only tells people about a command.
-const MESSAGES: &str = "print|puts |console.|log.|logger.|logging.|raise |throw |error(|errorf(|exit(|help";
+const MESSAGES: &str = "print|puts |console.|log.|logger.|logging.|raise |throw |error(|errorf(|exit(|help=";
 
 /// What follows `compose` where it is the program, and not a word of a sentence or the name of a file.
 const AFTER_PROGRAM: &str = "\"|'|.up| \"| '| -| {| $| %| #";
@@ -46,7 +46,8 @@ pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)>
     }
     let is_comment = |line: &str| ["#", "//", "/*", "* "].iter().any(|sign| line.starts_with(sign));
     let lines = (1..).zip(lower.lines().map(str::trim));
-    let code: Vec<(usize, &str)> = lines.filter(|(_, line)| !is_comment(line) && !has(line, MESSAGES)).collect();
+    let is_message = |line: &str| has(line, MESSAGES) && !has(line, LAUNCHERS);
+    let code: Vec<(usize, &str)> = lines.filter(|(_, line)| !is_comment(line) && !is_message(line)).collect();
     let (launches, is_library) = (has(&lower, LAUNCHERS), lower.contains("testcontainers"));
     let is_called = |rest: &str| AFTER_PROGRAM.split('|').any(|next| rest.starts_with(next));
     let calls = code.iter().any(|(_, line)| line.split("compose").skip(1).any(is_called));

@@ -266,6 +266,7 @@ fn a_start_from_a_program_is_not_followed() {
         ("up.py", "from python_on_whales import docker\ndocker.compose.up(['db'])", true),
         ("up.py", "from testcontainers.compose import DockerCompose", true),
         ("bin/up", "#!/usr/bin/env python3\nrun(['docker-compose', 'up'] + names)", true),
+        ("up.py", "sys.exit(subprocess.call(['docker', 'compose', 'up']))", true),
         ("up.go", "exec.Command(\"docker\", \"compose\", \"-f\", file, \"up\")", true),
         ("up.mjs", "await $`docker compose up ${name}`", true),
         ("up.rb", "system \"sudo docker-compose up #{name}\"", true),
@@ -297,7 +298,7 @@ fn a_start_in_an_unknown_folder_can_be_for_the_projects_near_it() {
         let said = amended(&[("shop/compose.yaml", &compose), (path, text)]);
         assert_eq!(said, (expected.to_owned(), expected.is_empty()), "{text}");
         // Among several projects, it shows nothing about the start of one.
-        assert!(amended(&[("shop/compose.yaml", &compose), ("wiki/compose.yaml", OTHER), (path, text)]).1, "{text}");
+        assert!(amended(&[("shop/compose.yaml", &compose), ("wiki/compose.yaml", &compose), (path, text)]).1, "{text}");
     }
     let own = [("shop/compose.yaml", WHOLE), ("wiki/compose.yaml", OTHER), ("wiki/up.py", "run('docker compose up')")];
     assert_eq!(amended(&own), (String::new(), true));
