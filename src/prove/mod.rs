@@ -129,14 +129,15 @@ pub fn prove(system: &System, derived: &Derived, defects: &[Defect<'_>], questio
     Proof { entries, singles: singles.into_iter().collect(), assumptions }
 }
 
-/// The answers for single failures, only of the entries of clusters.
+/// The answers for single failures, only of the entries of clusters that have none of the `defects` on their path.
 #[must_use]
 pub fn prove_clusters(system: &System, derived: &Derived, defects: &[Defect<'_>]) -> Vec<Proved> {
     let question = Question::default();
     let prover = Prover::new(system, derived, defects, question.inputs);
     let answers = threads::map(entries(system, derived), |entry| {
         let search = Search::new(&prover, &entry, &question);
-        search.is_of_cluster(&entry).then(|| search.run(entry))
+        let has_defect = search.causes.iter().any(|(_, cause)| cause.rule.is_some());
+        (!has_defect && search.is_of_cluster(&entry)).then(|| search.run(entry))
     });
     answers.into_iter().flatten().collect()
 }
@@ -148,7 +149,7 @@ pub fn open_parts(system: &System, derived: &Derived) -> Vec<(Vec<Part>, Vec<Cau
     let prover = Prover::new(system, derived, &[], question.inputs);
     let mut all: Vec<(Vec<Part>, Vec<Cause>)> = threads::map(entries(system, derived), |entry| {
         let search = Search::new(&prover, &entry, &question);
-        let gaps = if search.is_of_cluster(&entry) { search.run(entry).gaps } else { Vec::new() };
+        let gaps = if search.is_of_cluster(&entry) { search.gaps(entry) } else { Vec::new() };
         (search.touched.units.iter().copied().map(Part::Unit).collect(), gaps)
     });
     all.extend(prover.causes.by_part().map(|(part, gaps)| (vec![part], gaps.to_vec())));

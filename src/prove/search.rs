@@ -131,12 +131,22 @@ impl<'t, 'a> Search<'t, 'a> {
 
     /// Answers the question.
     pub fn run(&self, entry: Entry) -> Proved {
+        self.run_for(entry, |_| true)
+    }
+
+    /// The gaps of the answer for single failures. Only the loss of a server outside of the files can add one.
+    pub fn gaps(&self, entry: Entry) -> Vec<Cause> {
+        self.run_for(entry, |thing| matches!(thing, Thing::Server(_))).gaps
+    }
+
+    /// `is_tried`: the things that fail alone.
+    fn run_for(&self, entry: Entry, is_tried: fn(Thing) -> bool) -> Proved {
         let trial = Trial::new(self.of, &entry.ways, &self.touched);
         let mut found = Found { complete: true, proven: self.question.failures, ..Found::default() };
         if let Some(broken) = trial.breaks(&[], None) {
             self.fails_at_once(&trial, &entry, &broken, &mut found);
         } else {
-            let alone = self.singles(&trial, &entry, &mut found);
+            let alone = self.singles(&trial, &entry, is_tried, &mut found);
             for size in 2..=self.question.failures {
                 self.sets(&trial, &entry, size, &alone, &mut found);
             }
@@ -149,13 +159,19 @@ impl<'t, 'a> Search<'t, 'a> {
     }
 
     /// Tries every single failure. Returns those that cut clients off, if only for a while, by class.
-    fn singles(&self, trial: &Trial<'_, 'a>, entry: &Entry, found: &mut Found) -> BTreeSet<(usize, Fault)> {
+    fn singles(
+        &self,
+        trial: &Trial<'_, 'a>,
+        entry: &Entry,
+        is_tried: fn(Thing) -> bool,
+        found: &mut Found,
+    ) -> BTreeSet<(usize, Fault)> {
         let mut alone = BTreeSet::new();
         // Classes that differ only in their hosts are one point.
         let mut first: FxHashMap<u64, usize> = FxHashMap::default();
         let mut points: BTreeMap<(usize, Reason), Point> = BTreeMap::new();
         for (n, class) in self.classes.iter().enumerate() {
-            let Some(thing) = class.things.first().copied() else { continue };
+            let Some(thing) = class.things.first().copied().filter(|thing| is_tried(*thing)) else { continue };
             for fault in class.faults.iter().copied().filter(|fault| self.is_asked(*fault)) {
                 let set = [(thing, fault)];
                 let broken = self.broken(trial, &set);

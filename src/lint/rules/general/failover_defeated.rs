@@ -18,11 +18,8 @@ pub const RULE: Rule = Rule {
 fn check(context: &Context<'_>, defects: &[Defect<'_>], sink: &mut Sink) {
     let system = context.system;
     clients(system, sink);
+    // A finding on the path is probably the cause.
     for proved in prove_clusters(system, context.derived, defects) {
-        // A finding on the path is probably the cause.
-        if proved.errors.iter().chain(&proved.gaps).any(|cause| cause.rule.is_some()) {
-            continue;
-        }
         for breaking in proved.breaking.iter().filter(|of| of.defeats_failover) {
             let (cause, at) = &breaking.cause;
             let message = match breaking.size {
