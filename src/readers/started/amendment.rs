@@ -33,6 +33,10 @@ pub enum Effect {
     OtherFiles,
     /// `REPLICAS=1 docker compose up`.
     SetsVariable,
+    /// `cp other.cfg haproxy.cfg` or `docker update` in the same script.
+    ChangesProject,
+    /// `up --abort-on-container-exit`.
+    Aborts,
     /// `create` or `up --no-start`, without a `start`.
     OnlyCreates,
     /// A program, a task of Ansible with a condition, or a command in an unknown folder.
@@ -50,6 +54,8 @@ impl fmt::Display for Effect {
             Self::UnreadFile => "names a Compose file that hacc has not read",
             Self::OtherFiles => "starts another set of Compose files",
             Self::SetsVariable => "can set a variable of the Compose files",
+            Self::ChangesProject => "is in a script that changes files or containers of the project",
+            Self::Aborts => "stops all containers when one ends",
             Self::OnlyCreates => "only creates containers",
             Self::Unfollowed => "may start services in a way that hacc cannot read",
         })
@@ -139,12 +145,14 @@ impl Amendment {
             if other.command.source == command.source { other.line >= start.line } else { !other.starts() }
         });
         let scaling = if start.scales() { Some(start) } else { later };
+        let aborts = |word: &String| word.starts_with("--abort-on-") || word == "--exit-code-from";
         let effect = match &unstarted {
             _ if scaling.is_some() => Effect::Scales,
             _ if is_stack && command.amends => Effect::ChangesStack,
             None => Effect::UnknownArgument,
             Some(names) if !names.is_empty() => Effect::SomeServices,
             _ if start.is("run") => Effect::OneOff,
+            _ if command.arguments.iter().any(aborts) => Effect::Aborts,
             _ if start.is_whole => other?,
             _ => Effect::UnreadFile,
         };
@@ -156,7 +164,7 @@ impl Amendment {
 
     /// Whether a list of the files from the user answers it.
     pub(super) fn is_question(&self) -> bool {
-        matches!(self.effect, Effect::UnknownArgument | Effect::UnreadFile | Effect::OtherFiles | Effect::Unfollowed)
+        matches!(self.effect, Effect::UnknownArgument | Effect::UnreadFile | Effect::OtherFiles)
     }
 
     /// Whether its commands name the services that they start, or can do so.
@@ -188,8 +196,8 @@ fn without_up<'u, 'c>(uses: &[&'u Use<'c>], own: &[usize]) -> Vec<&'u Use<'c>> {
 
 /// The services that a plain `up` starts, and one with these arguments may not. `None`: an argument is unknown.
 fn unstarted(arguments: &[String], services: &[&Service]) -> Option<BTreeSet<String>> {
-    // A shell expands `mq{1,2}`, and systemd `%i`.
-    let is_unknown = |word: &str| word.contains(['*', '{', '%']);
+    // A shell expands `mq{1,2}`, systemd `%i`, and `^` continues a line on Windows.
+    let is_unknown = |word: &str| word.contains(['*', '{', '%', '^']);
     let mut needs: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for service in services {
         needs.entry(service.name.written()).or_default().extend(needed(service));

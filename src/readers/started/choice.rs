@@ -257,12 +257,29 @@ impl Choice<'_> {
             if self.merged.contains(&own[0]) && files != own {
                 return Some(Effect::OtherFiles);
             }
-            let set = self.commands.variables.get(&start.command.source);
-            let is_set = |name: &&str| set.is_some_and(|set| set.contains(*name) || set.contains("*"));
-            let has_other_values = !variables.is_empty() && start.env_files() != env_files;
-            (has_other_values || variables.iter().any(is_set)).then_some(Effect::SetsVariable)
+            let own_env = start.env_files();
+            let is_lost = |path: &Utf8PathBuf| self.folder.skipped.binary_search_by(|of| of.path.cmp(path)).is_err();
+            if !variables.is_empty() && (own_env != env_files || own_env.iter().any(is_lost)) {
+                return Some(Effect::SetsVariable);
+            }
+            let changes = self.commands.changes.get(&start.command.source)?;
+            let sets_any = changes.variables.contains("*") || changes.files.contains(".env");
+            if variables.iter().any(|name| sets_any || changes.variables.contains(*name)) {
+                return Some(Effect::SetsVariable);
+            }
+            let is_default = start.command.files.is_empty();
+            let is_read = |name: &String| self.reads(own, name) || (is_default && name.contains("compose.override."));
+            (changes.has_update || changes.files.iter().any(is_read)).then_some(Effect::ChangesProject)
         };
         Amendment::of((&uses, &loose), own, self.alone, &differs)
+    }
+
+    /// Whether hacc has read a file with this name from the disk, as one of `own` or for a mount of theirs.
+    fn reads(&self, own: &[usize], name: &str) -> bool {
+        let mounts = own.iter().flat_map(|n| &self.alone[n].services).flat_map(|service| &service.volumes);
+        let mounted = mounts.filter_map(|mount| self.folder.number(mount.path.as_deref()?));
+        let mut files = own.iter().copied().chain(mounted).map(|n| &self.folder.files[n]);
+        files.any(|file| file.generated.is_none() && file.path.file_name() == Some(name))
     }
 
     /// The variables of a file for which hacc takes a default, or the value in `.env`.

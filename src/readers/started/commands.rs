@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::{MANUALS, programs};
 use crate::readers::among;
+use crate::readers::names::clean;
 use crate::readers::shell::is_shell;
 
 /// A longer line or value is no command that people write.
@@ -74,8 +75,18 @@ pub(in crate::readers) struct Commands {
     pub(super) deploys: bool,
     /// The `project_src` of the tasks of Ansible that start all services.
     pub(super) started_whole: BTreeSet<String>,
-    /// The variables that each text sets. `*`: it exports those of another file.
-    pub(super) variables: BTreeMap<Utf8PathBuf, BTreeSet<String>>,
+    pub(super) changes: BTreeMap<Utf8PathBuf, Changes>,
+}
+
+/// What a text changes around its commands.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Changes {
+    /// The variables that it sets. `*`: it exports those of another file.
+    pub variables: BTreeSet<String>,
+    /// The names of the files that it writes.
+    pub files: BTreeSet<String>,
+    /// Whether it changes the settings or the networks of containers.
+    pub has_update: bool,
 }
 
 /// What the lines of a text have defined so far.
@@ -110,7 +121,7 @@ impl Commands {
         self.all.extend(other.all);
         self.deploys |= other.deploys;
         self.started_whole.extend(other.started_whole);
-        self.variables.extend(other.variables);
+        self.changes.extend(other.changes);
     }
 
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
@@ -153,7 +164,7 @@ impl Commands {
         // In a manual, `#` is a prompt. The comments of a Compose file tell how to start it.
         let is_manual = path.extension().is_some_and(|end| end == "txt" || among(MANUALS, end));
         let explains = is_manual || name == "README" || text.starts_with("services:") || has("\nservices:");
-        let (mut scope, mut set) = (Scope::default(), BTreeSet::new());
+        let (mut scope, mut set, mut files) = (Scope::default(), BTreeSet::new(), BTreeSet::new());
         // Compose reads `.env` too.
         let exports = ["set -a", "allexport", "export $(", "EnvironmentFile="].into_iter().any(has);
         set.extend((exports && !explains && !has(" .env") && !has("/.env")).then(|| "*".to_owned()));
@@ -189,6 +200,9 @@ impl Commands {
                 let names = line.rsplit('=').skip(1).filter_map(|before| before.rsplit(|c| !is_in_name(c)).next());
                 set.extend(names.map(str::to_owned));
             }
+            if !is_comment && !explains {
+                files.extend(line.split([';', '&', '|']).filter_map(written_by).map(str::to_owned));
+            }
             if let Some((function, _)) = line.split_once("()") {
                 scope.function = function.split_whitespace().next_back().map(str::to_owned);
             }
@@ -198,7 +212,9 @@ impl Commands {
             }
         }
         set.extend(scope.variables.into_keys().filter(|_| !explains));
-        self.variables.insert(path.to_owned(), set);
+        let disconnects = has("network disconnect") && !has("network connect");
+        let has_update = !explains && (disconnects || has("docker update") || has("container update"));
+        self.changes.insert(path.to_owned(), Changes { variables: set, files, has_update });
     }
 
     /// Adds the commands of a line, and follows its `cd`.
@@ -262,6 +278,8 @@ impl Command {
         let is_stack = words.windows(2).any(|pair| matches!(pair, ["stack", "deploy" | "up"]));
         let program =
             words.iter().position(|word| *word == "compose" || word.trim_end_matches(".exe").ends_with("-compose"));
+        // `$TOOL up -d`
+        let program = program.or_else(|| words.windows(3).position(|three| matches!(three, ["*", "up", "-d"])));
         let is_file =
             |at: &usize| among("-f --file -c --compose-file", words[*at]) && (*at == 0 || !is_shell(words[at - 1]));
         let start = program.filter(|_| !is_stack).map(|at| at + 1).or_else(|| (0..words.len()).find(is_file))?;
@@ -311,6 +329,11 @@ impl Command {
         if is_stack {
             command.verb = Verb::Deploy;
         }
+        // The paths in the files then begin in another folder.
+        let moved = words.windows(2).find(|pair| pair[0] == "--project-directory").map(|pair| pair[1]);
+        if let Some((to, file)) = moved.zip(command.files.first()) {
+            command.has_more |= !to.contains('*') && clean(Utf8Path::new(to)) != clean(&Utf8Path::new(file).join(".."));
+        }
         let is_compose = command.files.iter().any(|file| file.contains(".y"));
         // `echo "Using docker compose $VERSION"`
         let is_mention = command.verb == Verb::Use
@@ -337,6 +360,23 @@ fn joined(text: &str) -> Vec<(usize, String)> {
         previous = line;
     }
     all
+}
+
+/// The name of the file that a command writes. A copy of an example, or of a file to another place, changes nothing.
+fn written_by(command: &str) -> Option<&str> {
+    let (before, redirected) = command.rsplit_once('>').unwrap_or((command, ""));
+    let words: Vec<&str> = before.split(BETWEEN_WORDS).filter(|word| !word.is_empty()).collect();
+    let has = |list: &str| words.iter().any(|word| among(list, word));
+    let last = words.last().copied().filter(|_| has("cp install ln mv tee") || (has("yq") && has("--inplace -i")));
+    let output = words.windows(2).find(|pair| has("curl wget") && among("-O -o", pair[0])).map(|pair| pair[1]);
+    let target = last.or(output).or_else(|| redirected.split(BETWEEN_WORDS).find(|word| !word.is_empty()))?;
+    let name = target.rsplit('/').next()?;
+    let is_original = |word: &&str| {
+        let rest = word.rsplit('/').next().and_then(|own| own.strip_prefix(name));
+        *word != target
+            && rest.is_some_and(|rest| among(".dist .example .sample", rest) || (rest.is_empty() && target != name))
+    };
+    (!words.iter().any(is_original)).then_some(name)
 }
 
 /// A word without the end of its sentence.

@@ -168,8 +168,13 @@ fn the_command_that_starts_decides_which_overlays_are_merged() {
     }
     let script = up(" prod.");
     let env = (".env", "COMPOSE_FILE=compose.yaml:compose.dev.yaml");
-    let files =
-        [("compose.yaml", WHOLE), ("compose.dev.yaml", PART), ("compose.prod.yaml", PART), env, ("up.sh", &script)];
+    let files = [
+        ("compose.yaml", WHOLE),
+        ("compose.dev.yaml", PART),
+        ("compose.prod.yaml", PART),
+        env,
+        ("up.sh", script.as_str()),
+    ];
     assert_eq!(found(&files, &[])[1], "compose.yaml + compose.prod.yaml: runs, by up.sh:1");
     assert_eq!(found(&files[..4], &[])[1..], ["compose.prod.yaml: a part, no command starts it"]);
 }
@@ -308,6 +313,7 @@ fn a_start_in_an_unknown_folder_can_be_for_the_projects_near_it() {
 fn a_start_with_other_files_or_values_is_not_followed() {
     let compose = format!("{WHOLE}    scale: ${{COUNT:-3}}\n");
     let (files, value) = ("starts another set of Compose files", "can set a variable of the Compose files");
+    let changes = "is in a script that changes files or containers of the project";
     for (script, expected) in [
         ("docker compose up", ""),
         ("docker compose -f compose.yaml up", files),
@@ -316,10 +322,28 @@ fn a_start_with_other_files_or_values_is_not_followed() {
         ("export OTHER=1\ndocker compose up", ""),
         ("set -a\n. ./site.env\ndocker compose up", value),
         ("set -a\n. ./.env\ndocker compose up", ""),
+        ("docker compose --env-file /etc/shop.env up", value),
+        ("echo COUNT=1 >.env\ndocker compose up", value),
+        ("cp .env.example .env\ndocker compose up", ""),
+        ("cp /etc/site.yml compose.override.yaml\ndocker compose up", changes),
+        ("yq -i 'del(.services.db)' compose.yaml\ndocker compose up", changes),
+        ("cp compose.yaml /srv/shop/compose.yaml\ndocker compose up >up.log", ""),
+        ("docker compose up -d\ndocker update --restart=no shop-db-1", changes),
+        ("docker compose up --abort-on-container-exit", "stops all containers when one ends"),
         ("docker compose --env-file a.env up\ndocker compose --env-file b.env up", value),
     ] {
         let said = amended(&[("compose.yaml", &compose), ("compose.override.yaml", PART), ("up.sh", script)]);
         assert_eq!(said, (expected.to_owned(), true), "{script}");
+    }
+}
+
+#[test]
+fn a_script_that_replaces_a_mounted_file_is_not_followed() {
+    let compose = "services:\n  lb:\n    image: haproxy:3.2\n    volumes: ['./haproxy.cfg:/etc/haproxy.cfg']\n";
+    for (target, is_amended) in [("haproxy.cfg", true), ("notes.txt", false)] {
+        let script = format!("cp \"$1\" {target}\ndocker compose up");
+        let files = [("compose.yaml", compose), ("haproxy.cfg", "listen web\n bind :80\n"), ("up.sh", script.as_str())];
+        assert_eq!(!amended(&files).0.is_empty(), is_amended, "{target}");
     }
 }
 
@@ -372,6 +396,9 @@ fn a_start_is_found_however_compose_is_called() {
         ("tasks.yml", "- docker_compose: project_src=. services=db\n", UNFOLLOWED),
         ("tasks.yml", "- docker_compose:\n    definition: '{{ merged }}'\n", UNFOLLOWED),
         ("vars.yml", "docker_compose:\n  version: 2\n", ""),
+        ("up.sh", "# For docker compose.\n$TOOL up -d db", some),
+        ("up.sh", "docker compose --project-directory /srv -f compose.yaml up", unknown),
+        ("up.sh", "docker compose --project-directory . -f compose.yaml up", ""),
         ("shop@.service", "ExecStart=/usr/bin/docker compose up %i", unknown),
         ("tasks.yml", [task("services: [db]"), task("state: present")].concat().as_str(), ""),
     ] {
