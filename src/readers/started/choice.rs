@@ -5,9 +5,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
+use super::amendment::Effect;
 use super::commands::Verb;
 use super::uses::{Use, Uses, default_files, number};
 use super::{Amendment, Commands, Environment, Evidence, Invocation, MANUALS, MAX_COMPARED, Purpose, names};
@@ -83,7 +84,8 @@ pub(in crate::readers) fn choose(
         folders.entry(files[*n].parent()).or_default().push(*n);
     }
     let uses = Uses::new(files, commands);
-    let mut choice = Choice { folder, alone, outlines, anywhere, folders, uses, merged: FxHashSet::default() };
+    let mut choice =
+        Choice { folder, alone, outlines, anywhere, folders, commands, uses, merged: FxHashSet::default() };
     // Each with the number of the statement that lists its files.
     let mut forms: Vec<(Vec<usize>, Option<usize>)> = Vec::new();
     for (n, stated) in folder.stated.iter().enumerate() {
@@ -135,6 +137,7 @@ struct Choice<'a> {
     outlines: BTreeMap<usize, Outline<'a>>,
     anywhere: FxHashSet<Name<'a>>,
     folders: BTreeMap<&'a Utf8Path, Vec<usize>>,
+    commands: &'a Commands,
     uses: Uses<'a>,
     /// The files of the default forms.
     merged: FxHashSet<usize>,
@@ -242,10 +245,54 @@ impl Choice<'_> {
     }
 
     /// What the commands change. Those of tests do not count.
-    fn amendment(&self, own: &[usize], purpose: Purpose) -> Option<Amendment> {
-        let mut uses: Vec<&Use<'_>> = self.uses.of(own[0]).collect();
-        uses.retain(|used| purpose != Purpose::Runs || !names::runs_tests(self.folder, &used.command.source));
-        Amendment::of(&uses, own, self.alone)
+    fn amendment(&self, own: &[usize], purpose: Purpose, env_files: &[Utf8PathBuf]) -> Option<Amendment> {
+        let counts = |used: &Use<'_>| purpose != Purpose::Runs || !names::runs_tests(self.folder, &used.command.source);
+        let uses: Vec<_> = self.uses.of(own[0]).filter(|used| counts(used)).collect();
+        let loose = own.iter().filter_map(|n| self.uses.loose.get(n)).flatten();
+        let loose: Vec<_> = loose.filter(|(used, _)| counts(used)).collect();
+        let variables: Vec<&str> = own.iter().flat_map(|n| self.variables(*n)).collect();
+        let of_env = self.uses.defaults.get(self.folder.files[own[0]].parent());
+        let differs = |start: &Use<'_>| {
+            let files = of_env.filter(|_| start.command.files.is_empty()).unwrap_or(&start.files);
+            if self.merged.contains(&own[0]) && files != own {
+                return Some(Effect::OtherFiles);
+            }
+            let own_env = start.env_files();
+            let is_lost = |path: &Utf8PathBuf| self.folder.skipped.binary_search_by(|of| of.path.cmp(path)).is_err();
+            if !variables.is_empty() && (own_env != env_files || own_env.iter().any(is_lost)) {
+                return Some(Effect::SetsVariable);
+            }
+            let changes = self.commands.changes.get(&start.command.source)?;
+            let sets_any = changes.variables.contains("*") || changes.files.contains(".env");
+            if variables.iter().any(|name| sets_any || changes.variables.contains(*name)) {
+                return Some(Effect::SetsVariable);
+            }
+            let is_default = start.command.files.is_empty();
+            let is_read = |name: &String| self.reads(own, name) || (is_default && name.contains("compose.override."));
+            (changes.has_update || changes.files.iter().any(is_read)).then_some(Effect::ChangesProject)
+        };
+        Amendment::of((&uses, &loose), own, self.alone, &differs)
+    }
+
+    /// Whether hacc has read a file with this name from the disk, as one of `own` or for a mount of theirs.
+    fn reads(&self, own: &[usize], name: &str) -> bool {
+        let mounts = own.iter().flat_map(|n| &self.alone[n].services).flat_map(|service| &service.volumes);
+        let mounted = mounts.filter_map(|mount| self.folder.number(mount.path.as_deref()?));
+        let mut files = own.iter().copied().chain(mounted).map(|n| &self.folder.files[n]);
+        files.any(|file| file.generated.is_none() && file.path.file_name() == Some(name))
+    }
+
+    /// The variables of a file for which hacc takes a default, or the value in `.env`.
+    fn variables(&self, n: usize) -> Vec<&str> {
+        let known: FxHashSet<&str> = self.alone[&n].variables.iter().map(|of| of.name.written()).collect();
+        let each = self.folder.files[n].text.split('$').skip(1).filter_map(|after| {
+            let inner = after.trim_start_matches('{');
+            let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(inner.len());
+            let (name, rest) = inner.split_at(end);
+            let has_default = after.starts_with('{') && rest.trim_start_matches(':').starts_with(['-', '+']);
+            (has_default || known.contains(name)).then_some(name)
+        });
+        each.collect()
     }
 
     /// The first command that builds or pushes the images of a file, unless another one needs its containers.
@@ -298,6 +345,7 @@ impl Choice<'_> {
         };
         let starts = uses.clone().filter(|of| of.command.verb <= Verb::Up && of.files == own);
         let env_files: BTreeSet<Vec<_>> = starts.map(Use::env_files).collect();
+        let env_files = env_files.first().filter(|_| env_files.len() == 1).cloned().unwrap_or_default();
         Invocation {
             purpose: if is_fragment { purpose.max(Purpose::Part) } else { purpose },
             evidence,
@@ -309,8 +357,8 @@ impl Choice<'_> {
             base: base.min_by_key(|n| !self.merged.contains(n)),
             is_open: is_fragment || beside.len() > MAX_COMPARED || near.iter().any(is_needed) || is_completed,
             is_amended: uses.clone().any(|of| of.command.amends),
-            amendment: self.amendment(&own, purpose),
-            env_files: env_files.first().filter(|_| env_files.len() == 1).cloned().unwrap_or_default(),
+            amendment: self.amendment(&own, purpose, &env_files),
+            env_files,
             other_hosts: near.iter().flat_map(|n| &outlines[n].hosts).map(|name| name.to_ascii_lowercase()).collect(),
             files: own,
         }
