@@ -12,7 +12,9 @@ mod apply;
 mod artifact;
 mod batch;
 mod body;
+mod checked;
 mod comments;
+mod component;
 mod compose;
 mod consul;
 mod draft;
@@ -30,6 +32,8 @@ mod packages;
 mod protections;
 mod rabbitmq;
 mod render;
+mod servers;
+mod service;
 mod sockets;
 mod tables;
 mod tls;
@@ -61,23 +65,17 @@ pub(crate) use tree::top;
 pub use tree::{Clash, Tree};
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
 use std::sync::LazyLock;
 
-use crate::derive::{Derived, Way};
+use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
-use crate::redact;
 use crate::secrets::SecretValues;
-use crate::source::{Span, Spanned};
-use crate::system::{
-    Component, Fact, ForwardClaim, Host, Id, ListenClaim, MEMBER_PORT, OPEN_FILES, Program, ProxyClaim, System,
-    Transport, Unit,
-};
-use crate::values::{AUTHORITY_FILE, ErrorPage, Part, Restart, Version, duration_without_days, socket};
+use crate::source::Spanned;
+use crate::system::{Component, Host, Id, System, Unit};
+use crate::values::{AUTHORITY_FILE, ErrorPage, Part, Version, duration_without_days};
 
-use compose::{Log, ServiceNetwork};
-use draft::{Draft, Provenance};
-use grammar::Grammar;
+use draft::Provenance;
+use servers::Server;
 use tables::Tables;
 use templates::{Ability, Templates};
 
@@ -203,17 +201,6 @@ pub(crate) fn masks(system: &System, changed: &BTreeSet<String>) -> SecretValues
 /// The services of some components, each with its host.
 type Services = Vec<(Id<Host>, Service)>;
 
-/// A server to which a port forwards connections.
-struct Server {
-    name: String,
-    ip: IpAddr,
-    port: i64,
-    /// The address of a broker's membership check; `None` if it cannot be reached.
-    gate: Option<i64>,
-    /// The unit that it leads to, and whether through a published port; `None`: it runs elsewhere.
-    unit: Option<(Id<Unit>, bool)>,
-}
-
 /// Plans one batch of components or hosts.
 struct Emitter<'a> {
     tables: &'a Tables<'a>,
@@ -233,96 +220,10 @@ impl<'a> Emitter<'a> {
         Self { tables, problems: Vec::new() }
     }
 
-    /// The files and services of one component.
-    fn component(&mut self, id: Id<Component>, program: Program, drafts: &mut Vec<Draft>, services: &mut Services) {
-        let (first, first_draft) = (services.len(), drafts.len());
-        match program {
-            Program::Rabbitmq => self.rabbitmq(id, drafts, services),
-            Program::Haproxy => self.haproxy(id, drafts, services),
-            Program::Nginx => self.nginx(id, drafts, services),
-            Program::Consul => self.consul(id, drafts, services),
-            _ => self.application(id, drafts, services),
-        }
-        self.own(id, drafts, &mut services[first..]);
-        self.protect_settings(id, &mut drafts[first_draft..]);
-        self.protect_checks(id, &mut drafts[first_draft..]);
-        self.place(drafts);
-    }
-
     /// The members that each member's files list. A validation needs only a sample, which keeps it linear: every grammar can hold
     /// their names and addresses.
     fn listed<'m, T>(&self, members: &'m [T]) -> &'m [T] {
         if self.is_validation { &members[..members.len().min(2)] } else { members }
-    }
-
-    /// Makes a rabbitmq.conf with a password private. One that is written in the topology needs no keyed fingerprint.
-    fn protect_settings(&self, id: Id<Component>, drafts: &mut [Draft]) {
-        for setting in self.confs.get(&id).into_iter().flat_map(crate::derive::BrokerConf::set) {
-            if setting.secret.is_some() || redact::hides_value(&setting.key.value, &setting.value.value.line()) {
-                for draft in drafts.iter_mut().filter(|draft| draft.template == "rabbitmq/rabbitmq.conf") {
-                    draft.mode = 0o600;
-                    draft.secret |= setting.secret.is_some();
-                }
-            }
-        }
-    }
-
-    /// Makes the files of a packaged balancer private if a check has a password: in `/etc`, no closed folder is around them.
-    fn protect_checks(&self, id: Id<Component>, drafts: &mut [Draft]) {
-        let system = self.system;
-        let (mut sends, mut runs) = (false, false);
-        for unit in system.components[id].units.iter().copied().filter(|unit| system.is_packaged(*unit)) {
-            let probes = self.derived.monitored.as_ref().is_some_and(|of| of.probes.contains_key(&unit));
-            let checks = self.proxies_of(unit).into_iter().flat_map(redact::check_requests);
-            let mut requests = checks.chain(redact::metrics_requests(system).filter(|_| probes));
-            sends |=
-                requests.any(|(_, text)| redact::is_withheld(text) || !redact::passwords_in_request(text).is_empty());
-            let vrrps = self.vrrps_of.get(&unit).into_iter().flatten();
-            let mut scripts = vrrps.flat_map(|vrrp| redact::vrrp_scripts(&system.vrrps[*vrrp]));
-            runs |= scripts.any(|script| redact::has_or_had_password(script));
-        }
-        for draft in drafts {
-            if (sends && draft.template == "haproxy/haproxy.cfg")
-                || (runs && draft.template == "haproxy/keepalived.conf")
-            {
-                draft.mode = 0o600;
-            }
-        }
-    }
-
-    /// `text`, if a file of `grammar` can hold it; otherwise an error at the place of `text`.
-    fn fits(&mut self, grammar: Grammar, text: &Spanned<String>, what: &str) -> String {
-        if let Err(refusal) = grammar.check(&text.value) {
-            self.problems.push(
-                Diagnostic::new("cannot-be-written", format!("{} cannot hold {what} with {refusal}", grammar.name()))
-                    .label(text.span, "not possible in this file")
-                    .help(format!("choose another value: {} has no way to quote it", grammar.name())),
-            );
-        }
-        text.value.clone()
-    }
-
-    /// The value of the secret that `reference` names, if a file of `grammar` can hold it.
-    fn secret(&mut self, grammar: Grammar, reference: &Spanned<String>, what: &str) -> String {
-        let value = self.secrets.get(&reference.value).map_or_else(String::new, |value| value.text.clone());
-        if let Err(refusal) = grammar.check(&value) {
-            let declared = self.system.secrets.values().find(|secret| secret.name.value == reference.value);
-            let span = declared.map_or(Span::NONE, |secret| secret.span);
-            self.problems.push(
-                Diagnostic::new("cannot-be-written", format!("{} cannot hold {what} with {refusal}", grammar.name()))
-                    .label(reference.span, "the value of this secret is not possible in this file")
-                    .label(span, "declared here")
-                    .help(format!("choose another value: {} has no way to quote it", grammar.name())),
-            );
-        }
-        value
-    }
-
-    /// The value of the secret of `fact`; empty if it is not a secret.
-    fn secret_of(&mut self, grammar: Grammar, fact: &Fact<String>, what: &str) -> String {
-        let Some(id) = fact.secret() else { return String::new() };
-        let reference = Spanned::new(self.system.secrets[id].name.value.clone(), fact.span());
-        self.secret(grammar, &reference, what)
     }
 
     fn from(&self, unit: Id<Unit>) -> Provenance {
@@ -345,153 +246,6 @@ impl<'a> Emitter<'a> {
     fn folder(&self, unit: Id<Unit>) -> String {
         let unit = &self.system.units[unit];
         format!("{}/{}", self.system.hosts[unit.host].name.value, unit.name.value)
-    }
-
-    /// The part of a unit's service that is the same for all components.
-    fn service(&self, unit: Id<Unit>, image: String) -> Service {
-        let id = unit;
-        let unit = &self.system.units[id];
-        let name = unit.name.value.clone();
-        let on_host_network = unit.on_host_network;
-        let kept = self.container_of.get(&id).map(|id| &self.system.containers[*id]);
-        Service {
-            image,
-            build: None,
-            is_built: false,
-            builds: None,
-            source: None,
-            container_name: format!("{}-{name}", self.system.name.value),
-            hostname: name.clone(),
-            user: None,
-            init: false,
-            entrypoint: None,
-            command: None,
-            stop_signal: None,
-            restart: kept.and_then(|kept| kept.restart.known()).copied().unwrap_or(Restart::UnlessStopped).word(),
-            stop_grace_period: milliseconds(kept.and_then(|kept| kept.stop_grace.known()).copied().unwrap_or_default()),
-            cap_drop: vec!["ALL"],
-            cap_add: self.low_ports(id),
-            sysctls: Vec::new(),
-            nofile: kept.and_then(|kept| kept.open_files.known()).copied().unwrap_or(OPEN_FILES),
-            cpus: None,
-            shm_size: None,
-            depends_on: Vec::new(),
-            mem_limit: kept.and_then(|kept| kept.memory.known()).copied(),
-            environment: Vec::new(),
-            env_file: None,
-            network_mode: on_host_network.then_some("host"),
-            networks: if on_host_network { Vec::new() } else { self.networks(id) },
-            extra_hosts: Vec::new(),
-            ports: if on_host_network { Vec::new() } else { self.ports(id) },
-            volumes: vec![compose::mount(&name, "/etc/hacc")],
-            tmpfs: Vec::new(),
-            healthcheck: None,
-            log: Log::of(kept),
-            named_volumes: Vec::new(),
-            watched: Vec::new(),
-            registers: None,
-            name,
-        }
-    }
-
-    /// What a unit with host networking needs for ports below 1024; in a container's own network, Docker allows them to
-    /// all users.
-    fn low_ports(&self, unit: Id<Unit>) -> Vec<&'static str> {
-        let unit = &self.system.units[unit];
-        let ports = unit.listens.iter().filter_map(|id| self.system.listens[*id].port.known());
-        if unit.on_host_network && ports.into_iter().any(|port| *port < 1024) {
-            vec!["NET_BIND_SERVICE"]
-        } else {
-            Vec::new()
-        }
-    }
-
-    fn networks(&self, unit: Id<Unit>) -> Vec<ServiceNetwork> {
-        let claims = self.system.units[unit].addresses.iter().map(|claim| &self.system.addresses[*claim]);
-        claims
-            .map(|claim| ServiceNetwork {
-                name: self.system.segments[claim.segment].name.value.clone(),
-                address: claim.ip.known().map(IpAddr::to_string),
-            })
-            .collect()
-    }
-
-    fn ports(&self, unit: Id<Unit>) -> Vec<String> {
-        let claims = self.publishes_of.get(&unit).into_iter().flatten().map(|claim| &self.system.publishes[*claim]);
-        let mut ports = Vec::new();
-        for claim in claims {
-            let listen = &self.system.listens[claim.listen];
-            let facts = (claim.bind.known(), claim.port.known(), listen.port.known());
-            let (Some(bind), Some(port), Some(inside)) = facts else { continue };
-            let outside = socket(*bind, *port);
-            ports.push(format!("{outside}:{inside}"));
-            if listen.transport == Transport::TcpAndUdp {
-                ports.push(format!("{outside}:{inside}/udp"));
-            }
-        }
-        ports
-    }
-
-    /// How the ports of a unit forward, in the order of declaration.
-    fn proxies_of(&self, unit: Id<Unit>) -> Vec<&'a ProxyClaim> {
-        let system = self.system;
-        let proxies = system.units[unit].listens.iter().filter_map(|listen| self.proxy_of.get(listen));
-        proxies.map(|proxy| &system.proxies[*proxy]).collect()
-    }
-
-    /// The servers to which `listen` forwards.
-    fn servers(&self, listen: Id<ListenClaim>) -> Vec<Server> {
-        self.forward_from.get(&listen).map_or_default(|forward| self.servers_of(*forward))
-    }
-
-    /// The servers that `forward` leads to.
-    fn servers_of(&self, forward: Id<ForwardClaim>) -> Vec<Server> {
-        let claim = &self.system.forwards[forward];
-        let routes = self.routes_of.get(&forward).into_iter().flatten().map(|n| &self.derived.routes[*n]);
-        let elsewhere = claim.elsewhere.iter().map(|server| Server {
-            name: server.name.value.clone(),
-            ip: server.address.value.ip(),
-            port: i64::from(server.address.value.port()),
-            gate: None,
-            unit: None,
-        });
-        routes
-            .filter_map(|route| {
-                let unit = self.system.listens[claim.targets.get(route.target)?.listen].unit;
-                let (ip, port, published) = match route.way {
-                    Way::Direct { ip, port, .. } | Way::Routed { ip, port } => (ip, port, false),
-                    Way::Published { ip, port, .. } => (ip, port, true),
-                    Way::None { ip, port } => (ip?, port, false),
-                    // Only hand-written files have it, and hacc writes none for them.
-                    Way::Near { .. } => return None,
-                };
-                let gate = if published { self.published_port(unit, ip, "health") } else { Some(MEMBER_PORT) };
-                let name = self.system.units[unit].name.value.clone();
-                Some(Server { name, ip, port, gate, unit: Some((unit, published)) })
-            })
-            .chain(elsewhere)
-            .collect()
-    }
-
-    /// The port of the host on which other machines can reach a port of a unit.
-    fn published_port(&self, unit: Id<Unit>, ip: IpAddr, name: &str) -> Option<i64> {
-        let claims = self.publishes_of.get(&unit).into_iter().flatten().map(|claim| &self.system.publishes[*claim]);
-        claims
-            .filter(|claim| self.system.listens[claim.listen].name == name)
-            .filter(|claim| claim.bind.known().is_some_and(|bind| *bind == ip || bind.is_unspecified()))
-            .find_map(|claim| claim.port.known().copied())
-    }
-
-    /// The addresses of the host on which a port of a unit with host networking listens; empty for other units.
-    fn binds_of(&self, unit: Id<Unit>, port: &str) -> &[IpAddr] {
-        let listen = self.listen_of.get(&(unit, port));
-        listen.and_then(|listen| self.derived.binds.get(listen)).map_or(&[], Vec::as_slice)
-    }
-
-    /// The text of a fact, if a file of `grammar` can hold it; empty if it is not known.
-    fn text(&mut self, grammar: Grammar, fact: &Fact<String>, what: &str) -> String {
-        let text = fact.known().cloned().unwrap_or_default();
-        self.fits(grammar, &Spanned::new(text, fact.span()), what)
     }
 
     /// The release of a component, if known.
