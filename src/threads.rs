@@ -9,8 +9,10 @@ use rayon::{ThreadPool, ThreadPoolBuilder};
 /// The stack of a thread, in bytes: that of a main thread, so that work fits on either.
 const STACK: usize = 8 << 20;
 
-/// `None` if the system refuses the threads. rayon's global pool would panic then.
-static POOL: LazyLock<Option<ThreadPool>> = LazyLock::new(|| ThreadPoolBuilder::new().stack_size(stack()).build().ok());
+/// `None` with one processor, and if the system refuses the threads. rayon's global pool would panic then.
+static POOL: LazyLock<Option<ThreadPool>> = LazyLock::new(|| {
+    ThreadPoolBuilder::new().stack_size(stack()).build().ok().filter(|pool| pool.current_num_threads() > 1)
+});
 
 fn stack() -> usize {
     std::env::var("RUST_MIN_STACK").ok().and_then(|size| size.parse().ok()).unwrap_or(STACK)
@@ -27,6 +29,14 @@ pub(crate) fn start<'scope, R: Send + 'scope>(
     match Builder::new().stack_size(stack()).spawn_scoped(scope, move || shared()) {
         Ok(thread) => Box::new(move || thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))),
         Err(_) => Box::new(move || work()),
+    }
+}
+
+/// The results of both, which may run at the same time.
+pub(crate) fn join<A: Send, B: Send>(one: impl FnOnce() -> A + Send, other: impl FnOnce() -> B + Send) -> (A, B) {
+    match &*POOL {
+        Some(pool) => pool.join(one, other),
+        None => (one(), other()),
     }
 }
 

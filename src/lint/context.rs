@@ -1,7 +1,7 @@
 //! What rules read: the claims, what follows from them, and tables that several rules need.
 
-use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -25,19 +25,20 @@ pub struct Context<'a> {
     pub(super) tables: &'a Tables<'a>,
 }
 
-/// Each table is made by the first rule that asks for it.
+/// Each table is made by the first rule that asks for it. That must not use [`crate::threads`]: a thread that waits there
+/// runs other rules, which may ask for the same table.
 #[derive(Default)]
 pub(super) struct Tables<'a> {
-    broker_clusters: OnceCell<Vec<brokers::Cluster<'a>>>,
-    consul_clusters: OnceCell<Vec<servers::Cluster<'a>>>,
-    availability: OnceCell<Clusters<'a>>,
-    settings: OnceCell<Settings<'a>>,
-    confs: OnceCell<BTreeMap<Id<Component>, BrokerConf<'a>>>,
-    chains: OnceCell<Vec<Chain<'a>>>,
-    clients: OnceCell<Clients<'a>>,
-    forwarding: OnceCell<Forwarding<'a>>,
-    likely: OnceCell<Likely<'a>>,
-    processes: OnceCell<FxHashMap<Id<Unit>, &'a ProcessClaim>>,
+    broker_clusters: OnceLock<Vec<brokers::Cluster<'a>>>,
+    consul_clusters: OnceLock<Vec<servers::Cluster<'a>>>,
+    availability: OnceLock<Clusters<'a>>,
+    settings: OnceLock<Settings<'a>>,
+    confs: OnceLock<BTreeMap<Id<Component>, BrokerConf<'a>>>,
+    chains: OnceLock<Vec<Chain<'a>>>,
+    clients: OnceLock<Clients<'a>>,
+    forwarding: OnceLock<Forwarding<'a>>,
+    likely: OnceLock<Likely<'a>>,
+    processes: OnceLock<FxHashMap<Id<Unit>, &'a ProcessClaim>>,
 }
 
 impl<'a> Context<'a> {

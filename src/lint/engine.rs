@@ -6,6 +6,7 @@ use crate::derive::Derived;
 use crate::diagnostic::Diagnostic;
 use crate::source::{Span, Spanned};
 use crate::system::{Allow, Coverage, Form, System};
+use crate::threads;
 
 use super::allow::Allows;
 use super::context::{Context, Tables};
@@ -61,13 +62,16 @@ pub fn run(system: &System, derived: &Derived) -> Outcome {
     let mut outcome = Outcome { errors: unknown_rules(&system.allows), ..Outcome::default() };
 
     let mut found = [&*system.native_findings, &*system.piece_findings].concat();
-    for rule in rules::all().iter().filter(|rule| rule.check.is_for(system.form)) {
+    let fitting: Vec<&'static Rule> =
+        rules::all().iter().copied().filter(|rule| rule.check.is_for(system.form)).collect();
+    let by_rule = threads::map(fitting, |rule| {
+        let mut sink = Sink::new(rule, system.form);
         if let Check::Claims(check) | Check::Files(check) | Check::Both(check) = rule.check {
-            let mut sink = Sink::new(rule, system.form);
             check(&context, &mut sink);
-            found.append(&mut sink.into_findings());
         }
-    }
+        sink.into_findings()
+    });
+    found.extend(by_rule.into_iter().flatten());
     if system.form == Form::Files {
         guesses::apply(system, &mut found);
         hygiene::apply(system, &mut found);
