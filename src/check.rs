@@ -14,6 +14,7 @@ use crate::redact;
 use crate::source::{SourceMap, Span};
 use crate::system::Secret;
 use crate::system::{Lock, System};
+use crate::threads;
 use crate::topology::{self, Topology};
 use crate::values::SecretSource;
 use crate::world::World;
@@ -74,31 +75,46 @@ pub fn check(
     lock: &Lock,
     sources: &mut SourceMap,
 ) -> Result<Checked, Vec<Diagnostic>> {
-    let (topology, documents) = topology::load_documents(world, path, lock, sources)?;
-    let mut hidden = redact::literals(&topology);
-    hidden.sort_unstable();
-    let redacted = redact::redacted_commands(&documents);
-    let said = topology::said(&documents, &hidden, &redacted);
-    let mut unsaid = unsaid(&topology, &hidden);
-    unsaid.extend(redacted.into_keys());
-    let values = unsaid.iter().map(|span| sources.text_of(*span).unwrap_or_default());
-    let model = hex(&digest::of(std::iter::once(said.as_str()).chain(values)));
-
-    let kept = &lock.server_names;
-    let topology::Built { mut system, mut lock } =
-        topology::build(&topology, lock).map_err(|found| topology::at_their_use(found, sources))?;
-    let derived = Derived::of(&system);
-    read_beside(&mut system, world, path);
-    lock.server_names = server_names::choose(&mut system, kept);
+    let mut checked = claims(world, path, lock, sources)?;
+    let Checked { system, derived, findings, .. } = &mut checked;
+    read_beside(system, world, path);
+    let server_names = server_names::choose(system, &lock.server_names);
     // A build refuses them when it needs them, and a comparison does without.
     system.certificates.unusable.clear();
 
-    let mut findings = lint::run(&system, &derived);
+    *findings = lint::run(system, derived);
     lint::fix::settle(sources, &mut findings.findings);
     findings.require_consent();
     if !findings.errors.is_empty() {
-        return Err(findings.errors);
+        return Err(std::mem::take(&mut findings.errors));
     }
+    checked.lock.server_names = server_names;
+    Ok(checked)
+}
+
+/// The first part of [`check`]: without the files beside the topology, and without findings.
+pub(crate) fn claims(
+    world: &dyn World,
+    path: &Utf8Path,
+    lock: &Lock,
+    sources: &mut SourceMap,
+) -> Result<Checked, Vec<Diagnostic>> {
+    let (topology, documents) = topology::load_documents(world, path, lock, sources)?;
+    let texts = || {
+        let mut hidden = redact::literals(&topology);
+        hidden.sort_unstable();
+        let redacted = redact::redacted_commands(&documents);
+        let said = topology::said(&documents, &hidden, &redacted);
+        let mut unsaid = unsaid(&topology, &hidden);
+        unsaid.extend(redacted.into_keys());
+        (hidden, said, unsaid)
+    };
+    let ((hidden, said, unsaid), built) = threads::join(texts, || topology::build(&topology, lock));
+    let values = unsaid.iter().map(|span| sources.text_of(*span).unwrap_or_default());
+    let model = hex(&digest::of(std::iter::once(said.as_str()).chain(values)));
+
+    let topology::Built { system, lock } = built.map_err(|found| topology::at_their_use(found, sources))?;
+    let (derived, findings) = (Derived::of(&system), Outcome::default());
     Ok(Checked { system, derived, findings, hidden, lock, said: said.into(), model, unsaid })
 }
 

@@ -37,6 +37,7 @@ use crate::inputs::Target;
 use crate::source::Spanned;
 use crate::store::ManualEdit;
 use crate::system::System;
+use crate::threads;
 use crate::values::Version;
 
 /// One of the two clusters that are compared.
@@ -227,7 +228,7 @@ pub fn changes(old: &Side, new: &Side) -> Vec<model::Change> {
 /// Only the changes of the model, and their effect on running containers. Files and findings are not compared: their lists are empty.
 #[must_use]
 pub fn effects<'a>(old: &'a Side, new: &'a Side) -> Difference<'a> {
-    let (mut model, mut impact) = (changes(old, new), impact::impact(old, new));
+    let (mut model, mut impact) = threads::join(|| changes(old, new), || impact::impact(old, new));
     hidden::redact_impact(new, &mut impact);
     if new.target == Target::Kubernetes {
         // Containers, volumes and addresses are others there; the effects tell what a change means.

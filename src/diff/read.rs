@@ -248,7 +248,8 @@ pub fn sides(old: UnrenderedSide, new: UnrenderedSide) -> Result<(Side, Side), V
         let borrowed = other.templates().filter(|_| own.system().templates.is_some());
         own.templates().or(borrowed).unwrap_or(&standard)
     });
-    let (old_plan, new_plan) = (old.plan(target, here, &BTreeSet::new())?, new.plan(target, there, &changed)?);
+    let plans = threads::join(|| old.plan(target, here, &BTreeSet::new()), || new.plan(target, there, &changed));
+    let (old_plan, new_plan) = (plans.0?, plans.1?);
     let mut known = KnownValues::default();
     new.tell(&mut known, &changed);
     old.tell(&mut known, &BTreeSet::new());
