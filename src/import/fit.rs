@@ -6,7 +6,7 @@ use camino::Utf8Path;
 
 use super::shorten::without;
 use super::{Remarks, read_files};
-use crate::check::{Checked, check};
+use crate::check::{Checked, check, claims};
 use crate::diagnostic::Diagnostic;
 use crate::emit::Tree;
 use crate::inputs::{BuildInputs, SecretOptions, Target};
@@ -172,6 +172,11 @@ fn replaceable(nodes: &[Node<'_>], sources: &SourceMap, error: &Diagnostic) -> O
 /// What a text describes.
 pub(super) fn checked(text: &str) -> Result<Checked, Vec<Diagnostic>> {
     check(&Memory::new().file("topo.kdl", text), Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new())
+}
+
+/// The same without findings. Those of native texts take most of the time: their files are built, and read again.
+pub(super) fn claimed(text: &str) -> Result<Checked, Vec<Diagnostic>> {
+    claims(&Memory::new().file("topo.kdl", text), Utf8Path::new("topo.kdl"), &Lock::default(), &mut SourceMap::new())
 }
 
 /// The rules whose findings stop a build.

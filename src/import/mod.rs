@@ -57,7 +57,9 @@ use std::net::IpAddr;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::check::Checked;
 use crate::derive::Derived;
+use crate::diagnostic::Diagnostic;
 use crate::diff::Side;
 use crate::diff::model::changes;
 use crate::readers::statements::Owner;
@@ -138,16 +140,22 @@ fn shortest(system: &System, releases: &BTreeMap<Program, Version>, kept: &Kept)
             .to_check
             .push(format!("the files do not have the values of {variables}: set these variables for `hacc build`"));
     }
-    let whole = Side::new(String::new(), checked);
-    let same = |text: &str| {
-        let shorter = fit::checked(text).map(|checked| Side::new(String::new(), checked));
-        shorter.is_ok_and(|shorter| {
-            let findings = |side: &Side| side.checked.findings.likely().count();
-            changes(&whole, &shorter).is_empty() && findings(&shorter) <= findings(&whole)
-        })
+    Imported { text: without_defaults(text, checked), secrets, remarks, counts }
+}
+
+/// The shortest form of a text that describes the same as `whole`, with no more findings.
+fn without_defaults(text: String, whole: Checked) -> String {
+    let side = |checked: Checked| Side::new(String::new(), checked);
+    let findings = |side: &Side| side.checked.findings.likely().count();
+    let is_like = |whole: &Side, shorter: Result<Checked, Vec<Diagnostic>>| {
+        shorter.map(side).is_ok_and(|of: Side| changes(whole, &of).is_empty() && findings(&of) <= findings(whole))
     };
-    let text = shorten::shorten(text, &same);
-    Imported { text, secrets, remarks, counts }
+    let whole = side(whole);
+    let same = |text: &str| is_like(&whole, fit::checked(text));
+    // Findings take long and rarely decide, so the first attempt looks at them only in the end.
+    let claimed = fit::claimed(&text).ok().map(side);
+    let first = claimed.map(|all| shorten::shorten(text.clone(), &|text| is_like(&all, fit::claimed(text))));
+    first.filter(|shorter| same(shorter)).unwrap_or_else(|| shorten::shorten(text, &same))
 }
 
 /// Files of TLS and pages for errors, which are on the machines and not among the configurations.
