@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::commands::{Platform, systemd_units};
 use crate::diff::Side;
-use crate::diff::impact::{HEALTH_LIMIT_SECONDS, have_storage, ranks, startup_seconds};
+use crate::diff::impact::{HEALTH_LIMIT_SECONDS, Impact, have_storage, ranks, startup_seconds};
 use crate::redact::has_or_had_password;
 use crate::system::{Component, Id, Program, System, Unit};
 use crate::values::Version;
@@ -100,10 +100,10 @@ pub fn members(side: &Side) -> Members {
     with_storage(side, &storage)
 }
 
-/// The same before and after a change. A compose file that both sides have is read once.
-pub(super) fn members_of_change(old: &Side, new: &Side) -> (Members, Members) {
-    let [before, after] = have_storage([old, new]);
-    (with_storage(old, &before), with_storage(new, &after))
+/// The same before and after a change.
+pub(super) fn members_of_change(old: &Side, new: &Side, impact: &Impact<'_>) -> (Members, Members) {
+    let [before, after] = &impact.storage;
+    (with_storage(old, before), with_storage(new, after))
 }
 
 /// `storage`: as [`have_storage`].

@@ -42,7 +42,11 @@ use order::emitted;
 /// The effects of the change from one side to the other.
 #[must_use]
 pub fn impact<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
-    let mut impact = if new.target == Target::Kubernetes { kubernetes::impact(old, new) } else { on_hosts(old, new) };
+    let mut impact = if new.target == Target::Kubernetes {
+        Impact { storage: have_storage([old, new]), ..kubernetes::impact(old, new) }
+    } else {
+        on_hosts(old, new)
+    };
     step::assign_ids([&old.checked.system, &new.checked.system], &mut impact.steps);
     if new.target == Target::Docker {
         impact.unserved = replay::unserved([old, new], &impact.effects, &impact.steps);
@@ -57,7 +61,8 @@ fn on_hosts<'a>(old: &'a Side, new: &'a Side) -> Impact<'a> {
     let services = classify::classify(old, new);
     let verdicts = if old.is_left_over { BTreeSet::new() } else { verdicts::verdicts(&services) };
     let crosses_floor = floor::is_crossed(&services);
-    let mut impact = Impact { crosses_floor, ..order::order(old, new, services) };
+    let storage = services.data.storage.clone();
+    let mut impact = Impact { crosses_floor, storage, ..order::order(old, new, services) };
     impact.heed(verdicts);
     if crosses_floor {
         impact.outages.insert(0, BELOW_FLOOR.to_owned());

@@ -38,6 +38,8 @@ pub struct Impact<'a> {
     pub firewall: FirewallChange,
     /// Whether all affected services run as packages, without containers.
     pub packages: bool,
+    /// For each node of the old side, and of the new one, whether one of its mounts can hold data.
+    pub storage: [Vec<bool>; 2],
 }
 
 impl Impact<'_> {

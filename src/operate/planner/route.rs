@@ -35,7 +35,7 @@ pub struct Route {
 impl Route {
     /// `impact` is that of the change from `old` to `new`.
     pub fn of(old: &Side, new: &Side, impact: Impact<'_>) -> Self {
-        let (before, after) = members_of_change(old, new);
+        let (before, after) = members_of_change(old, new, &impact);
         let member = |place: &Place| before.get(place).or_else(|| after.get(place));
         let mut tasks: Vec<Task> = impact.steps.iter().map(|step| task(step, &before, new)).collect();
         for task in tasks.iter_mut().filter(|task| task.kind == Kind::Restart) {

@@ -19,6 +19,8 @@ pub use tell::{DataChange, last_copy};
 #[derive(Default)]
 pub(crate) struct Data {
     disks: [Vec<Disk>; 2],
+    /// As [`have_storage`].
+    pub(crate) storage: [Vec<bool>; 2],
     /// Components whose nodes have copies of the same data, each with the number of nodes that it needs.
     pub(crate) clusters: [BTreeMap<Id<Component>, usize>; 2],
     /// Services whose nodes only vote, each with the service in which they do.
@@ -49,7 +51,11 @@ pub(crate) fn at(system: &System, unit: Id<Unit>) -> (&str, &str) {
 
 /// For each node of each side, whether one of its mounts can hold data.
 pub(crate) fn have_storage<const N: usize>(sides: [&Side; N]) -> [Vec<bool>; N] {
-    disks(sides).map(|of_side| of_side.iter().map(|disk| disk.data().next().is_some()).collect())
+    storage(&disks(sides))
+}
+
+fn storage<const N: usize>(disks: &[Vec<Disk>; N]) -> [Vec<bool>; N] {
+    disks.each_ref().map(|of_side| of_side.iter().map(|disk| disk.data().next().is_some()).collect())
 }
 
 fn clusters(system: &System) -> BTreeMap<Id<Component>, usize> {
@@ -69,8 +75,10 @@ fn witnesses(system: &System) -> BTreeMap<Id<Component>, Id<Component>> {
 impl Data {
     pub(crate) fn of(sides: [&Side; 2], remade: &[Remade<'_>]) -> Self {
         let systems = sides.map(|side| &side.checked.system);
+        let disks = disks(sides);
         let mut data = Self {
-            disks: disks(sides),
+            storage: storage(&disks),
+            disks,
             clusters: systems.map(clusters),
             witnesses: systems.map(witnesses),
             ..Self::default()
