@@ -159,10 +159,12 @@ impl Cluster<'_> {
         Rules::of(&build.side.checked, texts.collect())
     }
 
-    fn observe_rules(&self, is_meant: impl Fn(&str) -> bool) -> Vec<(&str, Result<Observed, String>)> {
+    /// What a function of `firewall.sh` prints on some hosts.
+    fn observe_rules(&self, function: &str, is_meant: impl Fn(&str) -> bool) -> Vec<(&str, Result<Observed, String>)> {
         let (asked, name): (BTreeSet<&String>, _) =
             (self.hosts.keys().filter(|host| is_meant(host)).collect(), self.name());
-        let replies = self.fleet.each(|machine| asked.contains(&machine.name).then(|| Observed::of(machine, name)));
+        let replies =
+            self.fleet.each(|machine| asked.contains(&machine.name).then(|| Observed::by(machine, name, function)));
         replies.into_iter().filter_map(|(machine, reply)| Some((machine.name.as_str(), reply?))).collect()
     }
 
@@ -178,7 +180,7 @@ impl Cluster<'_> {
         let unfinished: Vec<Ports<'_>> = in_use.iter().skip(1).map(|build| Ports::of(&build.side.checked)).collect();
         let (mut hosts, mut errors) = (BTreeMap::new(), Vec::new());
         let is_meant = |host: &str| [&old, &new].into_iter().chain(&unfinished).any(|ports| ports.protects(host));
-        for (host, observed) in self.observe_rules(is_meant) {
+        for (host, observed) in self.observe_rules("observe_rules", is_meant) {
             match observed {
                 Ok(observed) => drop(hosts.insert(host, observed)),
                 Err(why) if new.owner(host) == Some(FirewallOwner::Hacc) => {
@@ -221,7 +223,8 @@ impl Cluster<'_> {
     /// The removal of all rules that hacc has loaded.
     pub(super) fn firewall_removals(&self) -> Vec<Task> {
         let all: Vec<_> = self.builds.values().chain([&self.target]).map(|of| Ports::of(&of.side.checked)).collect();
-        let observed = self.observe_rules(|host| all.iter().any(|ports| ports.protects(host))).into_iter();
+        let observed =
+            self.observe_rules("observe_loaded", |host| all.iter().any(|ports| ports.protects(host))).into_iter();
         let loaded = observed.filter(|(_, observed)| observed.as_ref().is_ok_and(|of| of.rules.is_from_hacc()));
         let guarded = self.journal.guarded.iter().filter(|host| self.hosts.contains_key(*host));
         loaded
@@ -246,7 +249,7 @@ impl Cluster<'_> {
         };
         let is_meant =
             |host: &str| ports.owner(host) == Some(FirewallOwner::Hacc) && self.journal.installed().is_some();
-        self.observe_rules(is_meant).into_iter().filter_map(wrong).collect()
+        self.observe_rules("observe_loaded", is_meant).into_iter().filter_map(wrong).collect()
     }
 }
 

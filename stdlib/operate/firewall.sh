@@ -21,8 +21,8 @@ is_on_trial() { systemctl --quiet is-active "$undo.timer"; }
 
 stop_timer() { systemctl --quiet stop "$undo.timer" 2>/dev/null || :; }
 
-# Prints `rules SUM intact|changed` if hacc has put rules here, `own` if the user has, and `connection LOCAL PEER` for each open one.
-observe_rules() {
+# Prints `rules SUM intact|changed` if hacc has put rules here, and `own` if the user has.
+observe_loaded() {
     command -v nft >/dev/null || command -v apt-get >/dev/null || fail 'it has no nft: install the package nftables'
     if read -r given listing 2>/dev/null <"$file.sum"; then
         state=changed
@@ -33,6 +33,11 @@ observe_rules() {
     elif [ -n "$(loaded)" ] && ! is_on_trial; then
         echo own
     fi
+}
+
+# Also prints the guard, the notice, and `connection LOCAL PEER` for each open one.
+observe_rules() {
+    observe_loaded
     observe_outdated
     ss -Htn state established 2>/dev/null | awk '{ print "connection", $3, $4 }' | head -n 20000
 }
