@@ -21,6 +21,8 @@ pub struct KnownValues {
     values: BTreeMap<String, Known>,
     /// The first bytes of all of them.
     starts: FxHashSet<[u8; SHORTEST]>,
+    /// The bytes of the longest one.
+    longest: usize,
 }
 
 /// A value that is searched for.
@@ -67,6 +69,7 @@ impl KnownValues {
             self.values.entry(value.clone()).or_insert_with(|| known.clone());
         }
         self.starts.extend(&other.starts);
+        self.longest = self.longest.max(other.longest);
     }
 
     /// Adds a value that messages may repeat: as a whole, or a part of it that is not a word.
@@ -88,6 +91,7 @@ impl KnownValues {
     fn insert(&mut self, value: String, mask: &str, among: Among) {
         if let Some(start) = value.as_bytes().first_chunk::<SHORTEST>() {
             self.starts.insert(*start);
+            self.longest = self.longest.max(value.len());
             self.values.entry(value).or_insert_with(|| Known { mask: mask.to_owned(), among });
         }
     }
@@ -128,7 +132,8 @@ impl KnownValues {
     /// The longest value at this place, or the beginning of one that was cut there: its length and its mask.
     fn at(&self, text: &str, at: usize) -> Option<(usize, &str)> {
         let rest = &text[at..];
-        let cut = rest.find(CUT).map(|end| &rest[..end]).filter(|start| start.len() >= SHORTEST);
+        let near = &rest[..rest.floor_char_boundary(self.longest + CUT.len_utf8())];
+        let cut = near.find(CUT).map(|end| &rest[..end]).filter(|start| start.len() >= SHORTEST);
         if let Some(start) = cut
             && let Some((value, known)) = self.values.range::<str, _>((Included(start), Unbounded)).next()
             && value.starts_with(start)
