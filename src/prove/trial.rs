@@ -58,22 +58,29 @@ impl<'t, 'a> Trial<'t, 'a> {
             orders
                 .extend(permutations(failed).into_iter().map(|order| order.into_iter().map(|one| vec![one]).collect()));
         }
-        orders.iter().find_map(|steps| self.starts.iter().find_map(|start| self.run(start, steps, only)))
+        // Most orders and starts end with the same holders.
+        let mut served: Vec<Holders> = Vec::new();
+        let mut run = |start: &Holders, steps: &[Vec<Failure>]| {
+            let (failures, held) = self.run(start, steps).filter(|(_, held)| !served.contains(held))?;
+            let outage = self.of.settled(&failures, &held).outage(self.ways, only);
+            if outage.is_some() || held.values().any(|holders| holders.len() > 1) {
+                return Some(Broken { after: held, outage });
+            }
+            served.push(held);
+            None
+        };
+        orders.iter().find_map(|steps| self.starts.iter().find_map(|start| run(start, steps)))
     }
 
-    /// The holders after steps of failures, if clients are cut off then.
-    fn run(&self, start: &Holders, steps: &[Vec<Failure>], only: Option<&Routes>) -> Option<Broken> {
+    /// All failures of these steps, and the holders after them.
+    fn run(&self, start: &Holders, steps: &[Vec<Failure>]) -> Option<(Failures<'a>, Holders)> {
         let (mut failed, mut held, mut last) = (Vec::new(), Cow::Borrowed(start), None);
         for step in steps {
             failed.extend_from_slice(step);
             let failures = last.insert(Failures::of(self.of.system(), failed.iter().copied()));
             held = Cow::Owned(self.held(failures, &held));
         }
-        let (failures, held) = (last?, held.into_owned());
-        let split = held.values().any(|holders| holders.len() > 1);
-        let after = self.of.settled(&failures, &held);
-        let outage = after.outage(self.ways, only);
-        (split || outage.is_some()).then_some(Broken { after: held, outage })
+        Some((last?, held.into_owned()))
     }
 
     /// The holders of each VIP on the way after these failures.
