@@ -18,6 +18,11 @@ fn stack() -> usize {
     std::env::var("RUST_MIN_STACK").ok().and_then(|size| size.parse().ok()).unwrap_or(STACK)
 }
 
+/// Work stays in the pool of its caller. A thread that waits for another pool starts more and more jobs of its own.
+fn is_in_pool() -> bool {
+    rayon::current_thread_index().is_some()
+}
+
 /// Starts `work` on a thread of its own. The returned function waits for its result, or does the work if the system
 /// has refused the thread.
 pub(crate) fn start<'scope, R: Send + 'scope>(
@@ -34,6 +39,9 @@ pub(crate) fn start<'scope, R: Send + 'scope>(
 
 /// The results of both, which may run at the same time.
 pub(crate) fn join<A: Send, B: Send>(one: impl FnOnce() -> A + Send, other: impl FnOnce() -> B + Send) -> (A, B) {
+    if is_in_pool() {
+        return rayon::join(one, other);
+    }
     match &*POOL {
         Some(pool) => pool.join(one, other),
         None => (one(), other()),
@@ -42,10 +50,14 @@ pub(crate) fn join<A: Send, B: Send>(one: impl FnOnce() -> A + Send, other: impl
 
 /// The results of `work` for each item, in their order.
 pub(crate) fn map<T: Send, R: Send>(list: Vec<T>, work: impl Fn(T) -> R + Sync) -> Vec<R> {
+    let parallel = |list: Vec<T>| -> Vec<R> { list.into_par_iter().with_max_len(1).map(&work).collect() };
+    if is_in_pool() {
+        return parallel(list);
+    }
     if list.len() > 1
         && let Some(pool) = &*POOL
     {
-        return pool.install(|| list.into_par_iter().with_max_len(1).map(&work).collect());
+        return pool.install(|| parallel(list));
     }
     list.into_iter().map(work).collect()
 }

@@ -156,7 +156,9 @@ fn the_work_grows_with_the_cluster_and_no_faster() {
         assert!(outcome.findings.len() > n, "every broker and every group has its mistakes");
         took
     };
-    let (small, large) = (time(500), time(5_000));
+    // The rules stay on the thread whose time is measured.
+    let alone = rayon::ThreadPoolBuilder::new().num_threads(1).stack_size(8 << 20).build().unwrap();
+    let (small, large) = alone.install(|| (time(500), time(5_000)));
     // Ten times the work, not a hundred times.
     assert!(large < small * 40 + Duration::from_secs(1), "{small:?} {large:?}");
 }
