@@ -102,7 +102,7 @@ impl Survey {
             }
             return Err(why);
         }
-        if name.plain == "package.json" {
+        if name.plain == "package.json" || name.plain.ends_with(".tf.json") {
             self.with_commands.push(path.to_owned());
         }
         let start = start()?;

@@ -3,16 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use camino::Utf8PathBuf;
+use camino::{Utf8Path, Utf8PathBuf};
 
 use super::MAX_COMPARED;
-use super::commands::Verb;
+use super::commands::{Command, Verb};
 use super::uses::Use;
 use crate::readers::among;
 use crate::readers::compose::{Project, Service, Text};
 
 /// The options of `up` that take one value.
 const WITH_VALUE: &str = "--attach --exit-code-from --no-attach --pull --timeout --wait-timeout -t";
+
+/// Words that show that a sentence goes on after a command.
+const PROSE: &str = "a again all and as at first for from if in is now of on or that the then to which will with";
 
 /// What a command does beyond its files.
 #[derive(Clone, Copy, Debug)]
@@ -35,6 +38,8 @@ pub enum Effect {
     SetsVariable,
     /// `cp other.cfg haproxy.cfg` or `docker update` in the same script.
     ChangesProject,
+    /// `stop db` after `up` in a recipe of Make.
+    Stops,
     /// `up --abort-on-container-exit`.
     Aborts,
     /// `create` or `up --no-start`, without a `start`.
@@ -55,6 +60,7 @@ impl fmt::Display for Effect {
             Self::OtherFiles => "starts another set of Compose files",
             Self::SetsVariable => "can set a variable of the Compose files",
             Self::ChangesProject => "is in a script that changes files or containers of the project",
+            Self::Stops => "stops a service after its start",
             Self::Aborts => "stops all containers when one ends",
             Self::OnlyCreates => "only creates containers",
             Self::Unfollowed => "may start services in a way that hacc cannot read",
@@ -80,6 +86,12 @@ pub struct Amendment {
 }
 
 impl Amendment {
+    /// One that shows nothing about which services start.
+    pub(super) fn at(source: &Utf8Path, line: usize, effect: Effect) -> Self {
+        let (unstarted, left_out) = (BTreeSet::new(), vec![BTreeSet::new()]);
+        Self { source: source.to_owned(), line, effect, unstarted, left_out, is_uncertain: false }
+    }
+
     /// What the commands for the files `own` change, or else those for the first one. `None`: one starts the project as it is written.
     ///
     /// `loose`: see [`Uses::loose`](super::uses::Uses::loose). `differs`: what a start of all services changes in their files.
@@ -100,12 +112,16 @@ impl Amendment {
             return Self::of_loose(loose, &services(own.iter(), alone));
         }
         let is_held = !uses.iter().any(|used| used.is("start"));
-        let mut each = Vec::new();
+        let mut all = Vec::new();
         for start in starts {
             let services = services(own.iter().chain(&start.files), alone);
             let other = if is_held && start.is("create") { Some(Effect::OnlyCreates) } else { differs(start) };
-            each.push(Self::by(start, &scalings, &services, other)?);
+            all.push((start, Self::by(start, &scalings, &services, other)));
         }
+        if all.iter().any(|(_, one)| one.is_none()) {
+            return Self::beside_whole(&all);
+        }
+        let mut each: Vec<Self> = all.into_iter().filter_map(|(_, one)| one).collect();
         // Of a certain start, hacc knows more.
         each.sort_by_key(|one| one.is_uncertain);
         each.into_iter().reduce(|mut first, next| {
@@ -117,19 +133,40 @@ impl Amendment {
         })
     }
 
-    /// The same for commands that hacc cannot follow, or that can be for another project.
+    /// The start that counts because each one without an amendment is only a message, or in another branch of its script.
+    fn beside_whole(all: &[(&Use<'_>, Option<Self>)]) -> Option<Self> {
+        let whole = all.iter().filter(|(_, one)| one.is_none()).map(|(used, _)| used.command);
+        let whole: Vec<&Command> = whole.take(MAX_COMPARED).collect();
+        let is_beside = |a: &Command, b: &Command| a.source == b.source && a.files == b.files;
+        let mut found = None;
+        for own in whole.iter().copied() {
+            let rival = all.iter().find_map(|(used, one)| {
+                let (other, one) = (used.command, one.as_ref()?);
+                let completes =
+                    |of: &&Command| !of.is_message && is_beside(of, other) && other.branches.starts_with(&of.branches);
+                let picks = used.is("up") && (one.picks_services() || used.scales());
+                let is_rival = own.is_message || (picks && is_beside(own, other));
+                (is_rival && !other.is_message && !whole.iter().any(completes)).then_some(one)
+            })?;
+            found = found.or(Some(rival));
+        }
+        found.map(|one| Self::at(&one.source, one.line, one.effect))
+    }
+
+    /// The same as [`Self::of`] for commands that hacc cannot follow, or that can be for another project.
     fn of_loose(loose: &[&(Use<'_>, bool)], services: &[&Service]) -> Option<Self> {
-        let mut each = Vec::new();
+        let (mut all, mut each) = (Vec::new(), Vec::new());
         for (start, is_sure) in loose.iter().copied() {
-            let Some(one) = Self::by(start, &[], services, start.command.is_opaque.then_some(Effect::Unfollowed))
-            else {
-                if *is_sure {
-                    return None;
-                }
-                continue;
-            };
-            let (unstarted, left_out) = (BTreeSet::new(), vec![BTreeSet::new()]);
-            each.push(Self { effect: Effect::Unfollowed, unstarted, left_out, is_uncertain: *is_sure, ..one });
+            let one = Self::by(start, &[], services, start.command.is_opaque.then_some(Effect::Unfollowed));
+            if let Some(one) = &one {
+                each.push(Self { is_uncertain: *is_sure, ..Self::at(&one.source, one.line, Effect::Unfollowed) });
+            }
+            if *is_sure || one.is_some() {
+                all.push((start, one));
+            }
+        }
+        if all.iter().any(|(_, one)| one.is_none()) {
+            return Self::beside_whole(&all);
         }
         each.into_iter().min_by_key(|one| !one.is_uncertain)
     }
@@ -219,10 +256,14 @@ fn unstarted(arguments: &[String], services: &[&Service]) -> Option<BTreeSet<Str
         } else if needs.contains_key(word) {
             named.push(word);
         } else if !word.starts_with('-') && !among("false true", word) {
-            if is_unknown(word) {
+            // Compose refuses a name that it does not know. Jinja joins lists with `+`.
+            let rest = words.as_slice();
+            let is_last = rest.is_empty() && word.starts_with(char::is_alphabetic) && arguments.len() > 2;
+            let is_name = is_last || rest.iter().any(|next| needs.contains_key(*next) || *next == "*");
+            let is_prose = among(PROSE, word) || rest.iter().any(|next| among(PROSE, next));
+            if is_unknown(word) || word == "+" || (is_name && !is_prose) {
                 return None;
             }
-            // The sentence of a manual goes on.
             break;
         }
     }

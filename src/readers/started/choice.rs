@@ -9,7 +9,7 @@ use camino::{Utf8Path, Utf8PathBuf};
 use rustc_hash::FxHashSet;
 
 use super::amendment::Effect;
-use super::commands::Verb;
+use super::commands::{ENVRC, Verb};
 use super::uses::{Use, Uses, default_files, number};
 use super::{Amendment, Commands, Environment, Evidence, Invocation, MANUALS, MAX_COMPARED, Purpose, names};
 use crate::readers::among;
@@ -271,7 +271,44 @@ impl Choice<'_> {
             let is_read = |name: &String| self.reads(own, name) || (is_default && name.contains("compose.override."));
             (changes.has_update || changes.files.iter().any(is_read)).then_some(Effect::ChangesProject)
         };
+        let mut all = uses.iter().copied().chain(loose.iter().map(|(used, _)| used));
         Amendment::of((&uses, &loose), own, self.alone, &differs)
+            .or_else(|| all.find_map(|used| self.stop_after(used, own)))
+            .or_else(|| self.by_direnv(own, &variables))
+    }
+
+    /// The command with which a recipe in the file of this start stops a service of `own`.
+    fn stop_after(&self, start: &Use<'_>, own: &[usize]) -> Option<Amendment> {
+        let source = &start.command.source;
+        let stopped = &self.commands.changes.get(source).filter(|_| start.is("up"))?.stopped;
+        let services = own.iter().flat_map(|n| &self.alone[n].services);
+        let names = services.flat_map(|of| of.container_name.iter().chain([&of.name])).map(compose::Text::masked);
+        let (_, line) = stopped.iter().find(|(word, _)| {
+            // Compose makes `shop-mq1-1` of the service `mq1`.
+            let stem = word.rsplit_once(['-', '_']).filter(|(_, last)| last.parse::<u32>().is_ok());
+            let is_meant = |name: &str| word.as_str() == name || stem.is_some_and(|(stem, _)| stem.ends_with(name));
+            word.contains('*') || names.clone().any(is_meant)
+        })?;
+        Some(Amendment::at(source, *line, Effect::Stops))
+    }
+
+    /// What an `.envrc` in or above the folder of `own` changes.
+    fn by_direnv(&self, own: &[usize], variables: &[&str]) -> Option<Amendment> {
+        let has_profiles = own.iter().flat_map(|n| &self.alone[n].services).any(|of| !of.profiles.is_empty());
+        self.folder.files[own[0]].parent().ancestors().find_map(|at| {
+            let source = at.join(ENVRC);
+            let set = &self.commands.changes.get(&source)?.variables;
+            let sets_any = set.contains("*") || set.contains("COMPOSE_ENV_FILES");
+            if variables.iter().any(|name| sets_any || set.contains(*name))
+                || (has_profiles && set.contains("COMPOSE_PROFILES"))
+            {
+                return Some(Amendment::at(&source, 1, Effect::SetsVariable));
+            }
+            let lists = self.uses.of(own[0]).filter(|used| used.command.source == source);
+            let is_own = lists.map(|used| used.is_whole && used.files == own).min() == Some(true);
+            let differs = set.contains("COMPOSE_FILE") && self.merged.contains(&own[0]) && !is_own;
+            differs.then(|| Amendment::at(&source, 1, Effect::OtherFiles))
+        })
     }
 
     /// Whether hacc has read a file with this name from the disk, as one of `own` or for a mount of theirs.

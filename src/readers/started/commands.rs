@@ -8,13 +8,16 @@ use camino::{Utf8Path, Utf8PathBuf};
 use memchr::memmem;
 use rustc_hash::FxHashMap;
 
-use super::{MANUALS, programs};
+use super::{MANUALS, MAX_COMPARED, programs};
 use crate::readers::among;
 use crate::readers::names::clean;
 use crate::readers::shell::is_shell;
 
 /// A longer line or value is no command that people write.
 const LONGEST: usize = 2000;
+
+/// direnv exports its variables to each command in its folder, and below it.
+pub(super) const ENVRC: &str = ".envrc";
 
 /// The other options before the verb that take a value.
 const WITH_VALUE: &str =
@@ -64,6 +67,10 @@ pub(super) struct Command {
     pub arguments: Vec<String>,
     /// For a task of Ansible, its folder as it is written.
     pub project_src: Option<String>,
+    /// Whether a script only prints it.
+    pub is_message: bool,
+    /// A number for each branch of an `if` or a `case` around it, from the outside in.
+    pub branches: Vec<usize>,
 }
 
 /// The commands of all texts.
@@ -87,6 +94,8 @@ pub(super) struct Changes {
     pub files: BTreeSet<String>,
     /// Whether it changes the settings or the networks of containers.
     pub has_update: bool,
+    /// The services and containers that a recipe stops after its `up`, each with the line.
+    pub stopped: BTreeMap<String, usize>,
 }
 
 /// What the lines of a text have defined so far.
@@ -97,9 +106,49 @@ struct Scope {
     wrappers: FxHashMap<String, String>,
     /// The function that the present line is in.
     function: Option<String>,
+    /// The word that ends the present here-document of a `cat`.
+    message_end: Option<String>,
+    /// How many branches have begun.
+    branches: usize,
+    /// What the present recipe has stopped since its `up`. `None`: it has no `up` so far.
+    stopped: Option<BTreeMap<String, usize>>,
 }
 
 impl Scope {
+    /// Follows the keyword of a shell or of Make with which these words begin.
+    fn follow_branches(&mut self, words: &[&str], around: &mut Vec<usize>) {
+        let first = words.first().copied().unwrap_or_default();
+        if among("elif else endif esac fi", first) {
+            around.pop();
+        }
+        let begins = among("else ifdef ifeq ifndef ifneq then", first) || (first == "case" && words.contains(&"in"));
+        if begins && around.len() < MAX_COMPARED {
+            self.branches += 1;
+            around.push(self.branches);
+        }
+    }
+
+    /// Follows a command that stops or starts containers.
+    fn follow_stops(&mut self, words: &[&str], number: usize) {
+        let is_program = |word: &str| ["compose", "docker", "podman"].iter().any(|end| word.ends_with(end));
+        let mut rest = words.iter().copied().skip_while(|word| !is_program(word));
+        let verbs = "down exec image kill network pause restart rm run start stop unpause up volume";
+        let Some(verb) = rest.find(|word| among(verbs, word)) else { return };
+        // `down $(ARGS)` passes options on.
+        let names: Vec<&str> = rest.filter(|word| !word.starts_with('-') && (verb != "down" || *word != "*")).collect();
+        if verb == "up" {
+            self.stopped.get_or_insert_default();
+        }
+        let Some(stopped) = &mut self.stopped else { return };
+        if among("restart start unpause up", verb) {
+            stopped.retain(|name, _| !names.is_empty() && !names.contains(&name.as_str()));
+        } else if among("down kill pause rm stop", verb)
+            && !names.iter().any(|w| w.contains("HUP") || w.contains("USR"))
+        {
+            stopped.extend(names.into_iter().map(|name| (name.to_owned(), number)));
+        }
+    }
+
     fn wrap(&mut self, name: &str, words: &[&str]) {
         let words = words.join(" ");
         if words.len() <= LONGEST {
@@ -126,7 +175,8 @@ impl Commands {
 
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
-        if !Self::can_be_in(text.as_bytes()) {
+        let is_envrc = path.file_name() == Some(ENVRC);
+        if !is_envrc && !Self::can_be_in(text.as_bytes()) {
             return;
         }
         let context = Command {
@@ -142,15 +192,21 @@ impl Commands {
             is_idle: false,
             arguments: Vec::new(),
             project_src: None,
+            is_message: false,
+            branches: Vec::new(),
         };
-        if !programs::is_program(path, text) {
+        let opaque = if programs::is_program(path, text) {
+            programs::start(path, text)
+        } else {
             if has("docker_compose") || has("docker_service") {
                 self.add_tasks(text, &context);
             }
-            if has("compose") || has("COMPOSE") || has("stack deploy") {
-                self.add_lines(path, text, context);
+            if is_envrc || has("compose") || has("COMPOSE") || has("stack deploy") {
+                self.add_lines(path, text, context.clone());
             }
-        } else if let Some((number, files)) = programs::start(path, text) {
+            programs::resource(text)
+        };
+        if let Some((number, files)) = opaque {
             let arguments = vec!["up".to_owned()];
             self.all.insert(Command { files, verb: Verb::Up, is_opaque: true, arguments, ..context }, number);
         }
@@ -167,7 +223,12 @@ impl Commands {
         let (mut scope, mut set, mut files) = (Scope::default(), BTreeSet::new(), BTreeSet::new());
         // Compose reads `.env` too.
         let exports = ["set -a", "allexport", "export $(", "EnvironmentFile="].into_iter().any(has);
-        set.extend((exports && !explains && !has(" .env") && !has("/.env")).then(|| "*".to_owned()));
+        let exports = exports || (name == ENVRC && ["dotenv ", "dotenv_if_exists ", "source_env"].into_iter().any(has));
+        let has_env = || text.split(|c| !is_in_name(c) && c != '.').any(|word| word == ".env");
+        set.extend((exports && !explains && !has_env()).then(|| "*".to_owned()));
+        // The proof reads the stops of shell scripts from their syntax.
+        let has_recipes = is_make || among("gnumakefile justfile", &name.to_ascii_lowercase());
+        let mut stopped: BTreeMap<String, usize> = BTreeMap::new();
         for (number, written) in joined(text) {
             let line = written.trim_start_matches([' ', '\t', '#', '@', '>']);
             let is_comment = written.trim_start().starts_with('#');
@@ -176,12 +237,16 @@ impl Commands {
             if is_make || line.starts_with("```") || line.starts_with("- ") {
                 context.folder.clear();
             }
+            if !is_comment && !written.starts_with([' ', '\t']) && written.contains(':') {
+                stopped.extend(scope.stopped.take().unwrap_or_default());
+            }
+            scope.message_end.take_if(|end| end.as_str() == written.trim());
             if line.len() > LONGEST {
                 continue;
             }
             // In a manual, stars are emphasis. Jinja, Just and Task write a variable as `{{NAME}}`.
             let line = if is_manual { line.replace('*', " ") } else { line.to_owned() };
-            let line = expanded(&line.replace("${{", "{{").replace("{{", "${"), &scope.variables);
+            let line = expanded(&line.replace("{{ [", "[").replace("${{", "{{").replace("{{", "${"), &scope.variables);
             // Backticks add arguments, and so does the next line of PowerShell.
             let line = if explains { line } else { line.replace(" `", " * `") };
             if let Some((key, value)) = assignment(&line, is_make, &scope.variables) {
@@ -206,7 +271,12 @@ impl Commands {
             if let Some((function, _)) = line.split_once("()") {
                 scope.function = function.split_whitespace().next_back().map(str::to_owned);
             }
-            self.add_line(&line, number, &mut context, &mut scope);
+            self.add_line(&line, number, explains, &mut context, &mut scope);
+            if let Some((_, after)) = line.split_once("<<").filter(|_| line.contains("cat ") && !line.contains('|')) {
+                let end = after.split(|c| !is_in_name(c)).find(|word| !word.is_empty());
+                let end = end.filter(|_| !is_comment && !after.starts_with('<'));
+                scope.message_end = scope.message_end.take().or(end.map(str::to_owned));
+            }
             if line.trim_end().ends_with('}') {
                 scope.function = None;
             }
@@ -214,14 +284,18 @@ impl Commands {
         set.extend(scope.variables.into_keys().filter(|_| !explains));
         let disconnects = has("network disconnect") && !has("network connect");
         let has_update = !explains && (disconnects || has("docker update") || has("container update"));
-        self.changes.insert(path.to_owned(), Changes { variables: set, files, has_update });
+        stopped.extend(scope.stopped.unwrap_or_default());
+        stopped.retain(|_, _| has_recipes);
+        self.changes.insert(path.to_owned(), Changes { variables: set, files, has_update, stopped });
     }
 
     /// Adds the commands of a line, and follows its `cd`.
-    fn add_line(&mut self, line: &str, number: usize, context: &mut Command, scope: &mut Scope) {
-        let mut outer = None;
-        for words in line.split([';', '&', '|', '`', '#', '<', '>', '(', ')']) {
-            let words = words.split(BETWEEN_WORDS).filter(|word| !word.is_empty()).map(without_period);
+    fn add_line(&mut self, line: &str, number: usize, explains: bool, context: &mut Command, scope: &mut Scope) {
+        // The quote of a message that goes on in the next part.
+        let (mut outer, mut quote) = (None, None::<char>);
+        let line = without_redirects(line).replace(";;", ";else;");
+        for part in line.split([';', '&', '|', '`', '#', '<', '>', '(', ')']) {
+            let words = part.split(BETWEEN_WORDS).filter(|word| !word.is_empty()).map(without_period);
             let words: Vec<&str> = words.skip_while(|word| among("- $ run: sudo", word)).collect();
             let first = words.iter().position(|word| !among("! do else if then {", word)).unwrap_or(0);
             let wrapped = words.get(first).and_then(|name| scope.wrappers.get(*name)).cloned();
@@ -229,6 +303,19 @@ impl Commands {
                 Some(wrapped) => wrapped.split(' ').chain(words[first + 1..].iter().copied()).collect(),
                 None => words,
             };
+            let is_text = quote.is_some() || scope.message_end.is_some();
+            let mut before = words.iter().take_while(|word| !word.ends_with("compose"));
+            context.is_message = !explains && (is_text || before.any(|word| among("Write-Host echo printf", word)));
+            if context.is_message {
+                for sign in part.chars().filter(|c| matches!(c, '"' | '\'')) {
+                    quote = if quote == Some(sign) { None } else { quote.or(Some(sign)) };
+                }
+            } else if !context.is_idle {
+                scope.follow_stops(&words, number);
+            }
+            if !explains && !is_text && !context.is_idle {
+                scope.follow_branches(&words, &mut context.branches);
+            }
             if let ["alias", name, rest @ ..] = words.as_slice() {
                 scope.wrap(name, rest);
             }
@@ -343,12 +430,41 @@ impl Command {
     }
 }
 
-/// The lines, joined after a backslash and in the folded texts of YAML. Each has the number of its last part.
+/// The line without the redirections of a command for Compose, which arguments can follow.
+fn without_redirects(line: &str) -> String {
+    let (mut kept, mut is_after, mut is_target) = (Vec::new(), false, false);
+    for word in line.split([' ', '\t']).filter(|word| !word.is_empty()) {
+        let (own, rest) = word.split_at(word.find(['<', '>']).unwrap_or(word.len()));
+        let target = if is_target { word } else { rest.trim_start_matches(['<', '>', '&']) };
+        // Arrows, tags and `<(command)` are none.
+        let is_redirect = is_after && !rest.is_empty() && !among("- =", own) && !target.contains(['>', '(']);
+        if is_redirect || is_target {
+            kept.extend((!is_target && own.contains(char::is_alphabetic)).then_some(own));
+            kept.extend(target.find([';', '&', '|', ')', '`']).map(|end| &target[end..]));
+        } else {
+            kept.push(word);
+        }
+        is_target = is_redirect && target.is_empty();
+        is_after |= word == "up" || word.ends_with("compose");
+    }
+    kept.join(" ")
+}
+
+/// The lines, joined after a backslash, in the folded texts of YAML and in Ansible's `argv`. Each has the number of its last part.
 fn joined(text: &str) -> Vec<(usize, String)> {
     let indent = |line: &str| line.len() - line.trim_start().len();
     let mut all: Vec<(usize, String)> = Vec::new();
-    let (mut previous, mut folded) = ("", 0);
+    let (mut previous, mut folded, mut argv) = ("", 0, None::<usize>);
     for (number, line) in (1..).zip(text.lines()) {
+        let item = line.split('#').next().unwrap_or_default().trim();
+        let is_item = |depth: usize| item.is_empty() || indent(line) + usize::from(item.starts_with('-')) > depth;
+        if let Some((last, words)) = all.last_mut().filter(|_| argv.is_some_and(is_item)) {
+            *last = number;
+            words.extend([" ", item.strip_prefix("- ").unwrap_or(item)]);
+            continue;
+        }
+        argv = item.starts_with("argv:").then(|| indent(line));
+        let line = if argv.is_some() { item } else { line };
         if indent(line) < folded {
             folded = 0;
         }

@@ -25,6 +25,10 @@ const UP: &str = "\"up\"|'up'|\"up |'up |\" up |' up |} up |.up(|.upall(|.upmany
 /// What precedes a command at the start of a string.
 const QUOTES: &str = "\"|'|(`|$`|= `";
 
+/// How the resources of Terraform, OpenTofu and Pulumi's YAML begin that start a project.
+const RESOURCES: &str = "resource \"docker_compose\"|resource \"dockercompose_|\"docker_compose\": {|\
+    type: docker:Compose|type: docker:index:Compose|type: docker:index/compose:";
+
 /// Whether this is the source of a program, and no script for a shell.
 pub(super) fn is_program(path: &Utf8Path, text: &str) -> bool {
     let first = text.strip_prefix("#!").and_then(|rest| rest.lines().next()).unwrap_or_default();
@@ -48,7 +52,7 @@ pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)>
     let lines = (1..).zip(lower.lines().map(str::trim));
     let is_message = |line: &str| has(line, MESSAGES) && !has(line, LAUNCHERS);
     let code: Vec<(usize, &str)> = lines.filter(|(_, line)| !is_comment(line) && !is_message(line)).collect();
-    let (launches, is_library) = (has(&lower, LAUNCHERS), lower.contains("testcontainers"));
+    let (launches, is_library) = (has(&lower, LAUNCHERS), has(&lower, "cdktf|pulumi|testcontainers"));
     let is_called = |rest: &str| AFTER_PROGRAM.split('|').any(|next| rest.starts_with(next));
     let calls = code.iter().any(|(_, line)| line.split("compose").skip(1).any(is_called));
     let starts = |line: &str| {
@@ -61,11 +65,21 @@ pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)>
         is_library || (is_command && has_up) || (calls && has(line, UP))
     };
     let (number, _) = code.iter().find(|(_, line)| starts(line))?;
+    Some((*number, mentioned(text)))
+}
+
+/// The same as [`start`] for a resource.
+pub(super) fn resource(text: &str) -> Option<(usize, Vec<String>)> {
+    let at = text.lines().position(|line| RESOURCES.split('|').any(|head| line.trim_start().starts_with(head)))?;
+    Some((at + 1, mentioned(text)))
+}
+
+fn mentioned(text: &str) -> Vec<String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c));
     let is_file = |word: &&str| {
         word.contains("compose") && Utf8Path::new(word).extension().is_some_and(|end| among("yaml yml", end))
     };
-    Some((*number, words.filter(is_file).map(str::to_owned).collect::<BTreeSet<_>>().into_iter().collect()))
+    words.filter(is_file).map(str::to_owned).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 fn has(text: &str, list: &str) -> bool {

@@ -211,6 +211,12 @@ fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
         ("up -d web", ""),
         ("up to start the db", ""),
         ("up -d db; docker compose up -d", ""),
+        ("up -d >/dev/null db", "starts only some services: web"),
+        ("up -d > up.log 2>&1 </dev/null db", "starts only some services: web"),
+        ("up -d &>up.log; ping db", ""),
+        ("up -d typo db", "has an argument that hacc cannot expand: "),
+        ("up -d typo", "has an argument that hacc cannot expand: "),
+        ("up -d $X db", "has an argument that hacc cannot expand: "),
         ("up -t 5 db", "starts only some services: web"),
         ("up --no-deps web", "starts only some services: db"),
         ("up db; docker compose up --no-deps web", "starts only some services: "),
@@ -406,6 +412,71 @@ fn a_start_is_found_however_compose_is_called() {
         let said = read.folder.projects[0].amendment.as_ref().map_or_default(|amendment| amendment.effect.to_string());
         assert_eq!(said, expected, "{text}");
     }
+}
+
+/// Checks the effect of each text beside a project with two services. `DC` stands for `docker compose`.
+fn assert_effects(cases: &[(&str, &str, &str)]) {
+    let compose = format!("{WHOLE}    scale: ${{COUNT:-3}}\n  web:\n    image: shop/web:1\n");
+    for (path, text, expected) in cases.iter().copied() {
+        let text = text.replace("DC", "docker compose");
+        assert_eq!(amended(&[("compose.yaml", compose.as_str()), (path, text.as_str())]).0, expected, "{text}");
+    }
+}
+
+#[test]
+fn other_tools_start_a_project_too() {
+    let (some, unknown) = ("starts only some services", "has an argument that hacc cannot expand");
+    let value = "can set a variable of the Compose files";
+    assert_effects(&[
+        ("tasks.yml", "- command:\n    argv:\n    - docker\n    - compose # v2\n    - up\n    - db\n", some),
+        ("tasks.yml", "- command:\n    argv:\n      - docker-compose\n      - up\n- name: db\n", ""),
+        ("tasks.yml", "- command:\n    argv: [\n      docker, compose,\n      up, db\n    ]\n", some),
+        ("tasks.yml", "- command:\n    argv: \"{{ ['docker', 'compose', 'up'] + names }}\"\n", unknown),
+        ("main.tf", "provisioner \"local-exec\" {\n  command = \"DC up -d db\"\n}\n", some),
+        ("main.tf", "resource \"docker_compose\" \"shop\" {\n}\n", UNFOLLOWED),
+        ("main.tofu", "resource \"docker_compose\" \"shop\" {\n}\n", UNFOLLOWED),
+        ("main.tf", "variable \"docker_compose\" {\n}\n", ""),
+        ("Pulumi.yaml", "resources:\n  shop:\n    type: docker:Compose\n", UNFOLLOWED),
+        ("index.ts", "import * as docker from '@pulumi/docker';\nnew docker.Compose('shop', {});", UNFOLLOWED),
+        (".envrc", "export COUNT=1", value),
+        (".envrc", "dotenv .env.site", value),
+        (".envrc", "dotenv .env\nexport OTHER=1 COMPOSE_PROFILES=tools", ""),
+        (".envrc", "export COMPOSE_FILE=compose.yaml", ""),
+        (".envrc", "export COMPOSE_FILE=compose.yaml:$HOME/site.yaml", "starts another set of Compose files"),
+        // An editor's start shows nothing about the deployment.
+        (".devcontainer.json", "{\"dockerComposeFile\": \"compose.yaml\", \"runServices\": [\"db\"]}", ""),
+    ]);
+    let compose = format!("{WHOLE}    profiles: [tools]\n");
+    assert_eq!(amended(&[("a/compose.yaml", &compose), (".envrc", "export COMPOSE_PROFILES=tools")]).0, value);
+}
+
+#[test]
+fn a_recipe_that_stops_a_service_after_up_has_to_start_it_again() {
+    let stops = "stops a service after its start";
+    assert_effects(&[
+        ("Makefile", "up:\n\tDC up -d\n\tDC stop db\nlogs:\n\tDC logs\n", stops),
+        ("Makefile", "up:\n\tDC up -d && DC pause $(NAME)\n", stops),
+        ("Makefile", "up:\n\tDC up -d\n\t-docker rm -f shop-db-1\n", stops),
+        ("Makefile", "up:\n\tDC up -d\n\tDC kill db\n\tDC start db\n", ""),
+        ("Makefile", "up:\n\tDC rm -sf db; DC up -d\n\tDC kill -s HUP db\n\tdocker rm builder\n", ""),
+        ("Makefile", "up:\n\tDC up -d\n\t@echo 'Try: DC stop db'\nstop:\n\tDC stop db\ndown:\n\tDC down\n", ""),
+    ]);
+}
+
+#[test]
+fn a_whole_start_in_a_message_or_another_branch_completes_no_partial_one() {
+    let some = "starts only some services";
+    assert_effects(&[
+        ("up.sh", "DC up -d db\necho 'For all: DC up -d'", some),
+        ("up.sh", "DC up -d db\nprintf \"Next: ls && DC up -d\"", some),
+        ("up.sh", "cat <<EOF\nDC up -d\nEOF\nDC up -d db", some),
+        ("up.sh", "cat <<EOF\nHello\nEOF\nDC up -d db\necho 'ok' && DC up -d", ""),
+        ("up.sh", "echo 'Run DC up -d'", ""),
+        ("up.sh", "if small; then DC up -d db; else DC up -d; fi", some),
+        ("up.sh", "case $1 in\n all) DC up -d ;;\n db) DC up -d db ;;\nesac", some),
+        ("up.sh", "if new; then DC up -d db; fi\nDC up -d", ""),
+        ("up.sh", "case $1 in\n up) DC up -d db; DC up -d ;;\n *) DC \"$@\" ;;\nesac", ""),
+    ]);
 }
 
 #[test]
