@@ -6,6 +6,7 @@ use crate::readers::dockerfile::{self, Form, Pair};
 use crate::secret_scan::commands::{merged, passwords_in, passwords_in_lists};
 use crate::source::{SourceMap, Span};
 
+use super::stand_in::is_stand_in;
 use super::written::{has_plain_password, is_written_out};
 
 /// Their places, in order. The history has every instruction, so all count.
@@ -37,7 +38,7 @@ pub fn dockerfile_passwords(text: &str) -> Vec<Range<usize>> {
         places.retain(|place| {
             text.get(place.clone()).is_some_and(|word| !(word.is_empty() || has_public_keys && is_fingerprint(word)))
         });
-        found.extend(places);
+        found.extend(places.into_iter().filter(|place| !is_stand_in(text, place)));
     }
     merged(found)
 }
@@ -99,11 +100,15 @@ mod tests {
             "HEALTHCHECK --interval=5s CMD mysqladmin ping -ptulip",
             "RUN curl -u me:tulip https://shop.example/",
             "RUN <<END\nmysql -ptulip\nEND",
+            "RUN echo 'root:tulip' | chpasswd",
+            "RUN pip install tiktoken==0.7.0 -i https://me:tulip@shop.example/",
+            "RUN echo \"password: tulip\" > a.yml",
             "ADD https://me:tulip@shop.example/a /a",
         ] {
             assert_eq!(found(lines), ["tulip"], "{lines}");
         }
         assert!(found("ARG WORD=tulip\nENV DB_PASSWORD=$WORD").contains(&"tulip".to_owned()));
+        assert_eq!(found("ENV API_TOKEN=build-7kq205x"), ["build-7kq205x"]);
     }
 
     #[test]
@@ -114,6 +119,18 @@ mod tests {
             "ENV DB_PASSWORD_FILE=/run/secrets/db API_TOKEN=\"\"",
             "ENV GPG_KEY A035C8C19219BA821ECEA86B64E628F8D684696D",
             "RUN apt-key adv --recv-key 64E628F8D684696D",
+            "RUN SECRET_KEY=dummy python manage.py collectstatic",
+            "RUN SECRET_KEY_BASE=\"build-only\" rails assets:precompile",
+            "RUN DATABASE_URL=postgres://dummy:dummy@localhost/dummy npx prisma generate",
+            "ARG SENTRY_AUTH_TOKEN=unset",
+            "RUN usermod --password '*' app",
+            "RUN echo \"app ALL=(ALL) NOPASSWD: ALL\" >> /etc/sudoers",
+            "RUN echo \"app:$WORD\" | chpasswd",
+            "RUN git clone https://${TOKEN}:x-oauth-basic@shop.example/a",
+            "RUN pip install tiktoken==0.7.0 && apk add passwd=1.2-r0",
+            "ENV SSL_KEY=certs/server.key GOOGLE_APPLICATION_CREDENTIALS=key.json",
+            "LABEL description=\"Resets a password: quickly\"",
+            r#"CMD ["jupyter", "--NotebookApp.token=''", "--no-browser"]"#,
             "RUN adduser --disabled-password app",
             "RUN --mount=type=secret,id=token TOKEN=$(cat /run/secrets/token) make",
             "CMD redis-server --requirepass \"$password\"",

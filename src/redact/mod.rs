@@ -8,6 +8,7 @@
 //!  ├─ files      lines of the files of other programs, with file_words and headers
 //!  written   whether a value has a password
 //!  privacy   whether a file of the user is private; `dockerfile` finds what its image would show
+//!  stand_in  what only resembles a password in these files
 //!  native    passwords in native texts, by their words; `keys` finds them in parsed Compose and Consul
 //!  declared  values of a topology that could be read
 //!  known     values that are available, found in other texts
@@ -33,6 +34,7 @@ mod language;
 mod native;
 mod privacy;
 mod reader;
+mod stand_in;
 mod statements;
 mod stored;
 mod written;

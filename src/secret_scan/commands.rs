@@ -36,6 +36,7 @@ const OPTIONS: [(&str, &str); 22] = [
 pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
     let mut found = secrets_within(line);
     found.extend(in_documents(line));
+    found.extend(for_chpasswd(line));
     // What the words of the present command have named so far.
     let (mut named, mut of_mysql) = ([false; OPTIONS.len()], false);
     let (mut at, mut follows, mut before) = (0, false, "");
@@ -70,6 +71,15 @@ pub fn passwords_in(line: &str) -> Vec<Range<usize>> {
     }
     found.retain(|range| !range.is_empty() && !is_reference(line, range));
     merged(found)
+}
+
+/// `echo 'USER:PASSWORD' | chpasswd`
+fn for_chpasswd(line: &str) -> impl Iterator<Item = Range<usize>> {
+    line.match_indices("chpasswd").filter_map(move |(at, _)| {
+        let before = line[..at].trim_end().strip_suffix('|')?.trim_end().trim_end_matches(['"', '\'']);
+        let (_, password) = before.rsplit([' ', '"', '\'', '|']).next()?.split_once(':')?;
+        Some(before.len() - password.len()..before.len())
+    })
 }
 
 /// The passwords in here-documents whose lines have no `=`: `requirepass PASSWORD`, `sentinel auth-pass NAME PASSWORD`.

@@ -144,8 +144,9 @@ fn behind_names(text: &str, signs: impl Iterator<Item = usize>, options: bool) -
             _ => !value.starts_with(['-', ':']) && !behind.trim_start().starts_with('='),
         };
         if is_value {
-            // A line `password: …` is one value.
-            let is_line = blank && matches!(sign, "=" | ":");
+            // A line `password: …` is one value. The version in `tiktoken==0.7.0` is one word.
+            let is_pinned = behind.strip_prefix('=').is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()));
+            let is_line = blank && !is_pinned && matches!(sign, "=" | ":");
             // So is the rest of `'X-Key: …'`.
             let before_name = text[..at].trim_end_matches(is_of_name);
             let quote = if before_name.len() < at && before_name.ends_with('\'') { '\'' } else { '"' };
@@ -173,7 +174,7 @@ fn names_value(before: &str, sign: &str, options: bool) -> bool {
     let last = name.rsplit(['-', '.', '_']).next().unwrap_or_default();
     (!(option || options) || name.starts_with('-'))
         && !last.is_empty()
-        && !["--ask-", "--disabled-", "--no-", "--skip-"].iter().any(|switch| name.starts_with(switch))
+        && !["--ask-", "--disabled-", "--no-", "--skip-", "NOPASSWD"].iter().any(|switch| name.starts_with(switch))
         && (may_name_secret(name) || ["pwd", "authorization"].iter().any(|word| last.eq_ignore_ascii_case(word)))
 }
 

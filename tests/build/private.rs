@@ -553,3 +553,23 @@ haproxy "lb" {
     site.write("own/haproxy/check.j2", &format!("{standard}mysqladmin ping -pMadeUp2xK9\n"));
     assert!(shown(&site, "build", 1).contains("your template `haproxy/check.j2` has a password"));
 }
+
+#[test]
+fn an_ordinary_application_is_not_private() {
+    let site = Site::of(&format!("{HOST}service \"job\" build=\"app\" {{ node \"job1\"; files \"init.sql\"; }}\n"));
+    fs::create_dir(site.path("app")).unwrap();
+    let files = [
+        ("app/Dockerfile", "FROM python:3.13\nRUN SECRET_KEY=dummy python manage.py collectstatic\n"),
+        ("app/Password.tsx", "export const token = useToken();\n"),
+        ("app/.npmrc", "engine-strict=true\n"),
+        ("init.sql", "CREATE TABLE users (\n  password text NOT NULL\n);\n"),
+    ];
+    for (file, text) in files {
+        site.write(file, text);
+    }
+    assert_eq!(site.build()["manifest.json"].mode, 0o644);
+    let taken = staged(&site);
+    for (file, _) in files {
+        assert!(taken.lines().any(|line| line == file), "{file}: {taken}");
+    }
+}
