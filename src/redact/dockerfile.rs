@@ -109,6 +109,7 @@ mod tests {
         }
         assert!(found("ARG WORD=tulip\nENV DB_PASSWORD=$WORD").contains(&"tulip".to_owned()));
         assert_eq!(found("ENV API_TOKEN=build-7kq205x"), ["build-7kq205x"]);
+        assert_eq!(found("ENV API_TOKEN=fake-tulip"), ["fake-tulip"]);
     }
 
     #[test]

@@ -23,9 +23,11 @@ pub(super) fn is_stand_in(text: &str, place: &Range<usize>) -> bool {
 fn is_dummy(value: &str) -> bool {
     const MARKS: [&str; 9] =
         ["build", "collectstatic", "dummy", "fake", "placeholder", "precompile", "notused", "unset", "unused"];
+    const FILLERS: &str = "a assets during for is just key not only password secret the this time token used value";
     let lower = value.to_ascii_lowercase();
     let words = || lower.split(['-', '_', ' ']);
-    words().all(|word| word.bytes().all(|byte| byte.is_ascii_lowercase())) && words().any(|word| MARKS.contains(&word))
+    words().all(|word| MARKS.contains(&word) || FILLERS.split(' ').any(|filler| filler == word))
+        && words().any(|word| MARKS.contains(&word))
 }
 
 /// The relative path of a key.

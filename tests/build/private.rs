@@ -435,8 +435,13 @@ fn assert_private_copy(site: &Site, source: &str) {
     shown(site, "build", 0);
     shown(site, "diff", 0);
     assert!(!site.read("out/manifest.json").contains("MadeUp"));
-    for closed in ["out/vm", "out/manifest.json"] {
-        assert_eq!(std::os::unix::fs::MetadataExt::mode(&site.path(closed).metadata().unwrap()) & 0o077, 0, "{closed}");
+    let mode = |path: &str| std::os::unix::fs::MetadataExt::mode(&site.path(path).metadata().unwrap());
+    let is_closed = |path: &str| mode(path) % 0o100 == 0;
+    let mut built = tree(&site.path("out"));
+    built.retain(|_, file| file.text.contains("MadeUp"));
+    assert!(!built.is_empty() && is_closed("out/manifest.json"));
+    for path in built.keys() {
+        assert!(is_closed(&format!("out/{path}")) || (path.starts_with("vm/") && is_closed("out/vm")), "{path}");
     }
     site.write(source, &site.read(source).replace("MadeUp1", "MadeUp2"));
     shown(site, "diff --files", 1);
@@ -551,7 +556,7 @@ haproxy "lb" {
 
     let standard = include_str!("../../stdlib/templates/haproxy/check.j2");
     site.write("own/haproxy/check.j2", &format!("{standard}mysqladmin ping -pMadeUp2xK9\n"));
-    assert!(shown(&site, "build", 1).contains("your template `haproxy/check.j2` has a password"));
+    assert!(shown(&site, "build", 2).contains("your template `haproxy/check.j2` has a password"));
 }
 
 #[test]

@@ -20,6 +20,11 @@ pub(super) struct Hints {
 
 impl Hints {
     pub fn add(&mut self, path: &Utf8Path, text: &str) {
+        self.add_without_commands(path, text);
+        self.commands.add(path, text);
+    }
+
+    pub fn add_without_commands(&mut self, path: &Utf8Path, text: &str) {
         self.broker_setup.add(text);
         let has = |part: &str| memmem::find(text.as_bytes(), part.as_bytes()).is_some();
         self.nonlocal_bind.add(path, has("ip_nonlocal_bind") && text.lines().any(allows_nonlocal_bind));
@@ -29,7 +34,6 @@ impl Hints {
             self.mongo_scripts
                 .extend(words.filter(|word| Utf8Path::new(word).extension() == Some("js")).map(str::to_owned));
         }
-        self.commands.add(path, text);
     }
 }
 

@@ -147,13 +147,15 @@ impl Survey {
         }
     }
 
-    /// Notes the hints in the beginning of a file. Its commands can come later.
+    /// Notes the hints in the beginning of a file. A command can come later, or be cut off.
     fn note(&mut self, path: &Utf8Path, start: &str) {
-        self.hints.add(path, start);
         // Large files of other formats are data.
         let is_script = || start.starts_with("#!") || matches!(Name::of(path).format, Format::Foreign | Format::Yaml);
         if start.len() >= LOOK_AT - 4 && is_script() {
+            self.hints.add_without_commands(path, start);
             self.with_commands.push(path.to_owned());
+        } else {
+            self.hints.add(path, start);
         }
     }
 

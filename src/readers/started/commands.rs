@@ -484,7 +484,7 @@ fn written_by(command: &str) -> Option<&str> {
     let words: Vec<&str> = before.split(BETWEEN_WORDS).filter(|word| !word.is_empty()).collect();
     let has = |list: &str| words.iter().any(|word| among(list, word));
     let last = words.last().copied().filter(|_| has("cp install ln mv tee") || (has("yq") && has("--inplace -i")));
-    let output = words.windows(2).find(|pair| has("curl wget") && among("-O -o", pair[0])).map(|pair| pair[1]);
+    let output = words.windows(2).find(|pair| among("-O -o", pair[0])).filter(|_| has("curl wget")).map(|pair| pair[1]);
     let target = last.or(output).or_else(|| redirected.split(BETWEEN_WORDS).find(|word| !word.is_empty()))?;
     let name = target.rsplit('/').next()?;
     let is_original = |word: &&str| {

@@ -14,7 +14,7 @@ pub(in crate::readers) const PROGRAMS: &str =
 const LAUNCHERS: &str = "subprocess|system(|popen|child_process|execa|exec(|sh \"|sh '|os/exec|process::|processbuilder|open3|fabric|paramiko";
 
 /// Signs that a line only tells people about a command.
-const MESSAGES: &str = "print|puts |console.|log.|logger.|logging.|raise |throw |error(|errorf(|exit(|help=";
+const MESSAGES: &str = "print|eprint|fprint|puts |console.|log.|logger.|logging.|raise |throw |error(|errorf(|exit(\"|exit('|exit(f\"|exit(f'|help=";
 
 /// What follows `compose` where it is the program, and not a word of a sentence or the name of a file.
 const AFTER_PROGRAM: &str = "\"|'|.up| \"| '| -| {| $| %| #";
@@ -50,7 +50,12 @@ pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)>
     }
     let is_comment = |line: &str| ["#", "//", "/*", "* "].iter().any(|sign| line.starts_with(sign));
     let lines = (1..).zip(lower.lines().map(str::trim));
-    let is_message = |line: &str| has(line, MESSAGES) && !has(line, LAUNCHERS);
+    let is_message = |line: &str| {
+        // `print` in `blueprint` is none, but `error(` in `valueerror(` is.
+        let begins_word = |at: usize| !line[..at].ends_with(|c: char| c.is_alphanumeric());
+        let is_in = |sign: &str| line.match_indices(sign).any(|(at, _)| sign.starts_with("error") || begins_word(at));
+        MESSAGES.split('|').any(is_in) && !has(line, LAUNCHERS)
+    };
     let code: Vec<(usize, &str)> = lines.filter(|(_, line)| !is_comment(line) && !is_message(line)).collect();
     let (launches, is_library) = (has(&lower, LAUNCHERS), has(&lower, "cdktf|pulumi|testcontainers"));
     let is_called = |rest: &str| AFTER_PROGRAM.split('|').any(|next| rest.starts_with(next));

@@ -1,5 +1,6 @@
 //! The tasks of Ansible's modules for Compose, as commands.
 
+use camino::Utf8Path;
 use rustc_hash::FxHashMap;
 
 use super::commands::{BETWEEN_WORDS, Command, Commands, Verb, expanded};
@@ -14,6 +15,16 @@ const FOLLOWED: &str = "api_version assume_yes build check_files_existing debug 
 
 /// How many lines before and after the name of a module can belong to its task or block.
 const AROUND: usize = 500;
+
+/// The same for tasks that mean one project. In another role, a variable or a relative path can mean another.
+fn project_key(source: &Utf8Path, project_src: &str) -> String {
+    if project_src.trim_start_matches(['"', '\'']).starts_with('/') && !project_src.contains('{') {
+        return project_src.to_owned();
+    }
+    let is_of_role = |folder: &&Utf8Path| folder.file_name().is_some_and(|name| among("handlers tasks", name));
+    let role = source.ancestors().find(is_of_role).unwrap_or(source).parent();
+    format!("{}:{project_src}", role.map_or("", Utf8Path::as_str))
+}
 
 impl Commands {
     /// Adds an `up` for each task that does more than start or stop the default files as a whole.
@@ -58,6 +69,7 @@ impl Commands {
                 || is_varied(before, depth, true)
                 || is_varied(after, depth, false);
             let written = values.get("project_src").map_or_default(|written| written.replace(' ', ""));
+            let written = project_key(&context.source, &written);
             if !is_opaque && arguments.is_empty() && files.is_empty() {
                 self.started_whole.insert(written);
                 continue;

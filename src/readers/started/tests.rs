@@ -278,6 +278,9 @@ fn a_start_from_a_program_is_not_followed() {
         ("up.py", "from testcontainers.compose import DockerCompose", true),
         ("bin/up", "#!/usr/bin/env python3\nrun(['docker-compose', 'up'] + names)", true),
         ("up.py", "sys.exit(subprocess.call(['docker', 'compose', 'up']))", true),
+        ("up.py", "sys.exit(run(['docker', 'compose', 'up', 'db']))", true),
+        ("up.py", "run(['docker', 'compose', '-p', 'blueprint', 'up', 'db'])", true),
+        ("app.py", "sys.exit('docker compose up db')", false),
         ("up.go", "exec.Command(\"docker\", \"compose\", \"-f\", file, \"up\")", true),
         ("up.mjs", "await $`docker compose up ${name}`", true),
         ("up.rb", "system \"sudo docker-compose up #{name}\"", true),
@@ -351,6 +354,25 @@ fn a_script_that_replaces_a_mounted_file_is_not_followed() {
         let files = [("compose.yaml", compose), ("haproxy.cfg", "listen web\n bind :80\n"), ("up.sh", script.as_str())];
         assert_eq!(!amended(&files).0.is_empty(), is_amended, "{target}");
     }
+}
+
+#[test]
+fn a_whole_start_in_another_role_completes_no_partial_one() {
+    let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
+    let whole = "- docker_compose:\n    project_src: '{{ home }}'\n";
+    let part = format!("{whole}    services: [db]\n");
+    for (path, is_whole) in [("shop/tasks/main.yml", true), ("wiki/tasks/main.yml", false)] {
+        let said = amended(&[("shop/compose.yaml", &compose), ("shop/handlers/main.yml", &part), (path, whole)]).0;
+        assert_eq!(said.is_empty(), is_whole, "{path}: {said}");
+    }
+}
+
+#[test]
+fn a_command_is_not_cut_where_the_first_look_at_a_file_ends() {
+    let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
+    let start = "\nup:\n\tdocker compose up -d";
+    let makefile = "#".repeat((16 << 10) - start.len()) + start + " db\n";
+    assert_eq!(amended(&[("compose.yaml", &compose), ("Makefile", &makefile)]).0, "starts only some services: web");
 }
 
 #[test]
