@@ -10,7 +10,9 @@ use crate::readers::folder::{Folder, Tree};
 use crate::redact::dockerfile_passwords;
 use crate::source::SourceMap;
 use crate::syntax;
+use crate::system::System;
 use crate::system::native::Usage;
+use crate::values::Recipe;
 
 const REASON: &str = "imported from the existing cluster: change it after the move";
 
@@ -54,12 +56,17 @@ pub(super) fn allowed(text: String, folder: &Folder, remarks: &mut Remarks) -> S
         ));
     }
     new += &text[done..];
-    let mut named = checked.system.natives.values().flatten().flat_map(|native| &native.content.files);
     let mut recipes = folder.files.iter().filter(|file| matches!(file.tree, Tree::Dockerfile(_)));
-    let is_in_image = named.any(|file| file.usage == Usage::Build)
-        && recipes.any(|file| !dockerfile_passwords(&file.text).is_empty());
+    let is_in_image =
+        builds_folder(&checked.system) && recipes.any(|file| !dockerfile_passwords(&file.text).is_empty());
     if is_in_image || !visible.is_empty() {
         new.extend(["\nallow \"", VISIBLE, "\" reason=\"as in the existing cluster\"\n"]);
     }
     laid_out(new)
+}
+
+fn builds_folder(system: &System) -> bool {
+    let mut recipes = system.applications.values().filter_map(|claim| claim.own.recipe.as_ref());
+    let mut named = system.natives.values().flatten().flat_map(|native| &native.content.files);
+    recipes.any(|recipe| matches!(recipe.value, Recipe::Folder(_))) || named.any(|file| file.usage == Usage::Build)
 }

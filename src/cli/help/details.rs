@@ -38,7 +38,7 @@ pub(super) const PARAGRAPHS: &[(&str, &[&str])] = &[
              hacc chose. Back up `topo.secrets`, and never commit it. With recipients, the secrets are in \
              `topo.secrets.enc` instead, which you can commit.",
             "hacc lists each file with secrets in a block of its own in `.gitignore`. That includes your keys, each \
-             `env_file`, and a file with a password that the topology names itself. To keep one of yours in git, \
+             `env_file`, and each file that the topology names if it has a password. To keep one of yours in git, \
              commit it with `git add -f`. hacc writes no secret into a file that git tracks without a filter such as \
              git-crypt.",
             "A password in the topology or in a copied file counts as a secret if hacc recognises it. hacc then closes \
