@@ -25,7 +25,7 @@ const UP: &str = "\"up\"|'up'|\"up |'up |\" up |' up |} up |.up(|.upall(|.upmany
 /// What precedes a command at the start of a string.
 const QUOTES: &str = "\"|'|(`|$`|= `";
 
-/// How the resources of Terraform, OpenTofu and Pulumi's YAML begin that start a project.
+/// How the resources of Terraform, its forks and Pulumi's YAML begin that start a project.
 const RESOURCES: &str = "resource \"docker_compose\"|resource \"dockercompose_|\"docker_compose\": {|\
     type: docker:Compose|type: docker:index:Compose|type: docker:index/compose:";
 

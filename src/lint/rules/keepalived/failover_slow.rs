@@ -3,6 +3,7 @@ use std::collections::BTreeSet;
 use crate::lint::members::{name_of, place};
 use crate::lint::{Category, Check, Confidence, Context, Extent, Level, Proof, Rule, Sink};
 use crate::system::Form;
+use crate::values::duration;
 
 /// How long no member serves before the VIP moves: `fall` checks if HAProxy dies, three adverts and a skew if the
 /// machine does (RFC 3768, 6.1).
@@ -37,13 +38,13 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 continue;
             }
             sink.finding(format!(
-                "a dead {} of `{name}` keeps the VIP for {} s",
+                "a dead {} of `{name}` keeps the VIP for {}",
                 system.proxy_title(claim),
-                until / 1000
+                duration(until)
             ))
             .confidence(Confidence::Likely)
-            .label(at, format!("a check every {} s", every / 1000))
-            .label(place(&check.fall, claim.span), format!("{fall} of them have to fail: {} s", until / 1000))
+            .label(at, format!("a check every {}", duration(every)))
+            .label(place(&check.fall, claim.span), format!("{fall} of them have to fail: {}", duration(until)))
             .note("until then every connection fails, and clients time out after about 30 s")
             .help("write every=\"1s\" and fall=2, or leave both out")
             .help_in_files("write `interval 1` and `fall 2`")
@@ -55,19 +56,22 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
         let Some(silence) = claim.silence() else { continue };
         let at = place(&claim.advert, claim.span);
         if silence / 1000 > PATIENCE / 1000 && seen.insert(at) {
-            sink.finding(format!("when another machine dies, `{name}` takes the VIP after {} s", silence / 1000))
-                .confidence(Confidence::Likely)
-                .label(
-                    at,
-                    format!(
-                        "an advert every {} s; three have to be missing, and a low priority adds to the time",
-                        advert / 1000
-                    ),
-                )
-                .note("no member holds the VIP in the meantime, and clients time out after about 30 s")
-                .help("write advert=\"1s\", or leave it out")
-                .help_in_files("write `advert_int 1` for every member")
-                .emit();
+            sink.finding(format!(
+                "when another machine dies, `{name}` takes the VIP after {}",
+                duration(silence - silence % 1000)
+            ))
+            .confidence(Confidence::Likely)
+            .label(
+                at,
+                format!(
+                    "an advert every {}; three have to be missing, and a low priority adds to the time",
+                    duration(*advert)
+                ),
+            )
+            .note("no member holds the VIP in the meantime, and clients time out after about 30 s")
+            .help("write advert=\"1s\", or leave it out")
+            .help_in_files("write `advert_int 1` for every member")
+            .emit();
         }
     }
 }
