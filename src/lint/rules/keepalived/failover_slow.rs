@@ -43,7 +43,7 @@ fn check(context: &Context<'_>, sink: &mut Sink) {
                 duration(until)
             ))
             .confidence(Confidence::Likely)
-            .label(at, format!("a check every {}", duration(every)))
+            .label(at, format!("a check every {}", duration(*every)))
             .label(place(&check.fall, claim.span), format!("{fall} of them have to fail: {}", duration(until)))
             .note("until then every connection fails, and clients time out after about 30 s")
             .help("write every=\"1s\" and fall=2, or leave both out")
