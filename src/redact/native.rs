@@ -141,7 +141,9 @@ pub fn native_passwords(text: &str) -> Vec<Range<usize>> {
             if matches!(word, "" | ":") {
                 continue;
             }
-            let name = std::mem::replace(&mut before, word).trim_end_matches(':');
+            // A variable at the end of a condition has no value: `if ($token) { return 403; }`.
+            let ends_condition = word.trim_start_matches('(').starts_with('$') && word.ends_with(')');
+            let name = std::mem::replace(&mut before, if ends_condition { "" } else { word }).trim_end_matches(':');
             let is_syntax = is_json
                 || word.starts_with(['|', '>', '!', '&', '#', '-'])
                 || word.ends_with(':')

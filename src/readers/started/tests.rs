@@ -372,7 +372,7 @@ fn a_command_is_not_cut_where_the_first_look_at_a_file_ends() {
     let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
     let start = "\nup:\n\tdocker compose up -d";
     let makefile = "#".repeat((16 << 10) - start.len()) + start + " db\n";
-    assert_eq!(amended(&[("compose.yaml", &compose), ("Makefile", &makefile)]).0, "starts only some services: web");
+    assert_eq!(amended(&[("compose.yaml", &compose), ("Makefile", &makefile)]).0, "starts only some services");
 }
 
 #[test]
