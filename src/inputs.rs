@@ -84,7 +84,7 @@ impl BuildInputs {
         sources: &mut SourceMap,
     ) -> Result<Self, Vec<Diagnostic>> {
         let base = path.parent().unwrap_or(Utf8Path::new(""));
-        let templates = Templates::load(checked.system.templates.as_ref(), base, world, sources)?;
+        let mut templates = Templates::load(checked.system.templates.as_ref(), base, world, sources)?;
         lock.lock = checked.lock.clone();
         let mut kept = if options.need == Need::All { kept.require_recipients()? } else { kept };
         let wanted = Wanted {
@@ -96,6 +96,9 @@ impl BuildInputs {
         };
         let mut files = UserFiles::read(&checked.system, base, options.need != Need::All, world)?;
         files.classify(&checked.system, path, world);
+        if let Some(folder) = &checked.system.templates {
+            templates.classify(|name| files.is_kept_private(&Utf8Path::new(&folder.value).join(name)));
+        }
         let exposed = if options.need == Need::All { files.exposed(&checked.system) } else { Vec::new() };
         if !exposed.is_empty() {
             return Err(exposed);

@@ -53,7 +53,12 @@ pub(super) fn with_secrets(checked: &Checked, tree: &Tree) -> Vec<String> {
     };
     let is_guessable = private.iter().any(|file| !file.secret) || !checked.unsaid.iter().all(fetches);
     let manifest = (is_guessable || !stored.is_empty()).then(|| store::MANIFEST.to_owned());
-    private.iter().map(|file| file.path().to_string()).chain(manifest).collect()
+    // A copied list can take a file in again, but none below an ignored folder.
+    let lists = tree.iter().filter(|file| file.path().ends_with(".gitignore") && file.text().contains('!'));
+    let lists: BTreeSet<&Utf8Path> = lists.filter_map(|file| file.path().parent()).collect();
+    let above = private.iter().flat_map(|file| file.path().ancestors()).filter(|folder| lists.contains(folder));
+    let folders: BTreeSet<String> = above.map(Utf8Path::to_string).collect();
+    private.iter().map(|file| file.path().to_string()).chain(folders).chain(manifest).collect()
 }
 
 /// Makes git ignore a secret store in plain text that exists, or is about to. Refuses to change one that git tracks.

@@ -357,6 +357,7 @@ fn as_it_stands(dir: &OutputDir, tree: Tree, is_compared: impl Fn(&str) -> bool 
     const CHUNK: usize = 128;
     let mut artifacts = tree.into_artifacts();
     let update = |artifact: &mut Artifact| -> io::Result<()> {
+        artifact.is_withheld |= dir.withheld(artifact.path().as_str());
         let path = artifact.path().as_str();
         if !artifact.is_masked()
             && is_compared(path)

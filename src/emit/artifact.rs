@@ -19,7 +19,7 @@ pub struct Artifact {
     /// Whether the body holds the value of a secret: the manifest then has a keyed fingerprint instead of a hash, and
     /// the body is never shown.
     pub secret: bool,
-    /// Whether it is a copy of a file of the user that git must ignore, and that no report shows.
+    /// Whether it has private text of the user: git must ignore it, and no report shows it.
     pub is_withheld: bool,
     /// The owner of the file after it was written.
     pub keep: Keep,

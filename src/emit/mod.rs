@@ -156,7 +156,7 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
     merger.check_tls_templates(templates);
     merger.check_protection_templates(templates);
     let mut origins = merger.merge_natives(&mut output.artifacts);
-    output.artifacts.extend(vip::move_scripts(system));
+    output.artifacts.extend(vip::move_scripts(system, files));
     if !templates.abilities().contains(&Ability::UpdatesMembers) {
         for artifact in output.artifacts.iter_mut().filter(|artifact| OF_MEMBERS.contains(&artifact.template)) {
             artifact.apply = NO_UPDATE.apply;
@@ -175,9 +175,13 @@ fn render_all(tables: &Tables<'_>, templates: &Templates, files: &UserFiles) -> 
     }));
     origins.extend(merger.merge_natives(&mut output.artifacts[done..]));
     output.refused.extend(merger.problems);
+    let readmes = own::withheld_readmes(system, files);
+    for artifact in &mut output.artifacts[done..] {
+        artifact.is_withheld |= readmes.contains(artifact.path().as_str());
+    }
     output.artifacts.extend(own::copies(system, files)?);
     output.artifacts.extend(own_files);
-    output.artifacts.extend(own::scripts(system));
+    output.artifacts.extend(own::scripts(system, files));
     output.artifacts.extend(jobs::scripts(system));
     output.artifacts.extend(monitoring::artifacts(tables));
     let mut services: Vec<Service> = hosts.into_iter().flat_map(|(_, services)| services).collect();

@@ -34,7 +34,7 @@ impl<'a> Renderer<'a> {
         })?;
         artifact.mode = draft.mode;
         artifact.secret = draft.secret;
-        artifact.is_withheld = self.templates.has_password(draft.template);
+        artifact.is_withheld = self.templates.is_private(draft.template);
         if artifact.is_withheld && self.packaged.contains(top(&path)) {
             artifact.mode = packages::private_mode(draft.template, draft.mode, draft.span)?;
         }

@@ -7,7 +7,7 @@
 //!  ├─ language   which places may hold a secret
 //!  ├─ files      lines of the files of other programs, with file_words and headers
 //!  written   whether a value has a password
-//!  privacy   whether a file of the user is private; `dockerfile` finds what its image would show
+//!  privacy   whether a file of the user is private; `any_text` finds its passwords, and `dockerfile` what its image would show
 //!  stand_in  what only resembles a password in these files
 //!  native    passwords in native texts, by their words; `keys` finds them in parsed Compose and Consul
 //!  declared  values of a topology that could be read
@@ -18,6 +18,7 @@
 //!  first_tried  passwords that are no secrets
 //! ```
 
+mod any_text;
 mod cover;
 mod declared;
 mod dockerfile;
@@ -59,7 +60,7 @@ pub use known::KnownValues;
 pub use native::{SecretBlock, has_native_password, is_secret_name, native_passwords, without_native_passwords};
 pub use privacy::{Privacy, Protection, file_has_password, looks_secret, privacy};
 pub use statements::{covered, secrets_in, without_passwords, without_secrets};
-pub use stored::{WITHHELD, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
+pub use stored::{WITHHELD, had_private_key, has_or_had_password, is_withheld, may_stand_for, redacted_commands};
 pub use written::{form_has_password, forms, has_plain_password};
 
 pub use crate::syntax::print::HIDDEN as NOT_SHOWN;

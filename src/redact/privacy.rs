@@ -1,17 +1,13 @@
 //! Whether a file of the user is private. No copy of it is less protected than the file itself.
 
+use std::borrow::Cow;
+
 use memchr::memmem;
 
-use crate::secret_scan::commands::passwords_in;
-use crate::secret_scan::within::has_password;
+use crate::secret_scan::within::{KEY_LINE, has_password};
 
-use super::stand_in::is_stand_in;
-use super::written::is_written_out;
-use super::{dockerfile_passwords, names_secret, native_passwords};
-
-/// Endings of programs and texts, which speak of passwords more often than they hold one.
-const CODE: &str = "astro c cc cjs clj cpp cs css dart erb erl ex exs go h hpp html java js jsx kt lua md mjs php pl png \
-                    proto pub py pyi rb rs rst scala scss sh svelte svg swift ts tsx vue";
+use super::any_text::{self, CODE, among};
+use super::names_secret;
 
 /// What hacc may do with the content of a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,6 +35,14 @@ pub struct Protection {
     pub is_untracked: bool,
 }
 
+impl Protection {
+    /// Whether the user has closed or ignored it, and no umask.
+    #[must_use]
+    pub const fn is_deliberate(self) -> bool {
+        self.is_ignored || (self.is_closed && !self.is_topology_closed)
+    }
+}
+
 /// The privacy of a file with this path and content.
 #[must_use]
 pub fn privacy(path: &str, content: &[u8], kept: Protection) -> Privacy {
@@ -57,23 +61,39 @@ pub fn privacy(path: &str, content: &[u8], kept: Protection) -> Privacy {
 /// Whether a file as a whole is a secret, by its name or because it has a private key.
 #[must_use]
 pub fn looks_secret(path: &str, content: &[u8]) -> bool {
-    has_private_key(content) || (is_named_like_secret(path) && !is_harmless(path, content))
+    let text = readable(content);
+    has_private_key(text.as_deref().map_or(content, str::as_bytes))
+        || text.as_deref().is_some_and(|text| is_one_secret(path, text))
+        || (is_named_like_secret(path) && !text.is_some_and(|text| is_harmless(path, &text)))
 }
 
-/// A program that reads keys has the first line of one too, but within a line, and without the rest.
+/// What people read in a file, unless it is binary. A wide encoding without a mark has NUL beside each letter.
+fn readable(content: &[u8]) -> Option<Cow<'_, str>> {
+    let is_marked = encoding_rs::Encoding::for_bom(content).is_some();
+    if !is_marked && content.contains(&0) && memchr::memchr3(1, 2, 3, content).is_some() {
+        return None;
+    }
+    let text = encoding_rs::UTF_8.decode(content).0;
+    Some(if text.contains('\0') { text.replace('\0', "").into() } else { text })
+}
+
+/// In PEM, or of PGP, age, `puttygen` or Kubernetes. A program that reads keys has the mark too, but within a line, and without the rest.
 fn has_private_key(content: &[u8]) -> bool {
-    const MARK: &[u8] = b"PRIVATE KEY-----";
-    memmem::find_iter(content, MARK).any(|at| {
-        let rest = &content[at + MARK.len()..];
-        let mut words =
-            rest[..rest.len().min(256)].split(|byte| !byte.is_ascii_alphanumeric() && !b"+/".contains(byte));
-        matches!(rest.first(), None | Some(b'\r' | b'\n')) || words.any(|word| word.len() >= 48)
+    const MARKS: [&str; 5] =
+        ["PRIVATE KEY-----", "PRIVATE KEY BLOCK-----", "AGE-SECRET-KEY-1", "PuTTY-User-Key-File-", "client-key-data"];
+    MARKS.iter().any(|mark| {
+        memmem::find_iter(content, mark).any(|at| {
+            let rest = &content[at + mark.len()..];
+            let mut words =
+                rest[..rest.len().min(256)].split(|byte| !byte.is_ascii_alphanumeric() && !b"+/".contains(byte));
+            (mark.ends_with("--") && matches!(rest.first(), None | Some(b'\r' | b'\n')))
+                || words.any(|word| word.len() >= KEY_LINE)
+        })
     })
 }
 
 /// Whether the content refutes the name: the public key of a package repository, or settings of npm without a login.
-fn is_harmless(path: &str, content: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(content);
+fn is_harmless(path: &str, text: &str) -> bool {
     if path.rsplit('/').next() == Some(".npmrc") {
         let logs_in = |line: &str| ["_auth", "_password"].iter().any(|key| line.contains(key)) && !line.contains("=${");
         return !text.lines().any(|line| logs_in(line) || has_password(line));
@@ -82,83 +102,33 @@ fn is_harmless(path: &str, content: &[u8]) -> bool {
     text.lines().next().is_some_and(is_public) && !text.contains("PRIVATE KEY")
 }
 
-/// Whether a text has a password in plain text among other things. A program may have to read it as any user.
+/// Whether a text has a password or a private key, maybe among other things. A program may have to read it as any user.
 #[must_use]
 pub fn file_has_password(path: &str, content: &[u8]) -> bool {
-    /// One is in every line with a password. Most lines have none, and a folder can be large.
-    const HINTS: [&str; 15] = [
-        "pass",
-        "pw",
-        "secret",
-        "token",
-        "key",
-        "auth",
-        "cred",
-        "cookie",
-        "psk",
-        "salt",
-        "bearer",
-        "encrypt",
-        "identified",
-        "@",
-        " -",
-    ];
-    if content.contains(&0) {
-        return false;
-    }
-    let (text, name) = (String::from_utf8_lossy(content), path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase());
-    if name.contains("dockerfile") && !dockerfile_passwords(&text).is_empty() {
-        return true;
-    }
-    let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
-    let is_script = ending == "sh" || text.starts_with("#!/bin/");
-    let is_code = !is_script && CODE.split(' ').any(|listed| listed == ending);
-    let has_one = |line: &str| {
-        let mut places = passwords_in(line);
-        if !is_code && !is_script && !line.trim_start().starts_with(['#', ';', '/', '*']) {
-            // In a setting, a blank is enough between name and value.
-            places.extend(native_passwords(line));
-        }
-        // Without quotation marks it is a variable, or the type of a column.
-        if (is_code || ending == "sql") && !has_password(line) {
-            places.retain(|place| line[..place.start].ends_with(['"', '\'']) || line[place.start..].starts_with('\''));
-        }
-        places.into_iter().any(|place| !is_stand_in(line, &place) && is_written_out(&line[place]))
-    };
-    let lower = text.to_ascii_lowercase();
-    let mut lines = text.lines().zip(lower.lines()).filter(|(_, lower)| HINTS.iter().any(|hint| lower.contains(hint)));
-    lines.any(|(line, _)| has_one(&as_assignment(line, ending))) || has_listed_password(&text)
+    let name = path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase();
+    readable(content).is_some_and(|text| has_private_key(text.as_bytes()) || any_text::has_password(&name, &text))
 }
 
-/// A line without what its language puts between a name and its value.
-fn as_assignment(line: &str, ending: &str) -> String {
-    match ending {
-        "xml" => line.replace("</", " /").replace('>', "="),
-        "php" if line.contains("define(") => line.replacen(',', "=", 1),
-        "kt" | "py" | "ts" => [": String =", ": string =", ": str ="]
-            .into_iter()
-            .fold(line.to_owned(), |line, typed| line.replace(typed, " =")),
-        _ => line.to_owned(),
-    }
-}
-
-/// In a list of variables, as Kubernetes has it: `- name: DB_PASSWORD`, and `value: …` in the next line.
-fn has_listed_password(text: &str) -> bool {
-    text.lines().zip(text.lines().skip(1)).any(|(first, second)| {
-        let pair = first.trim().strip_prefix("- name:").zip(second.trim().strip_prefix("value:"));
-        pair.is_some_and(|(name, value)| names_secret(name) && is_written_out(value.trim_matches([' ', '"', '\''])))
-    })
+/// Whether a file has one word, and its name or its folder says what that is: `db_password.txt`, `secrets/db`.
+fn is_one_secret(path: &str, text: &str) -> bool {
+    let mut names = path.rsplit('/').map(|name| name.trim_end_matches(".txt"));
+    let is_named = names.next().is_some_and(|name| !name.contains('.') && names_secret(name));
+    (is_named || names.next().is_some_and(|folder| folder.trim_start_matches('.').eq_ignore_ascii_case("secrets")))
+        && !path.ends_with(".gitignore")
+        && text.split_whitespace().take(2).count() == 1
 }
 
 fn is_named_like_secret(path: &str) -> bool {
-    const ENDINGS: &str = "cookie envrc htpasswd jks key keystore keytab netrc npmrc p12 pfx pgpass pypirc";
-    const STEMS: &str = "credentials id_ecdsa id_ed25519 id_rsa passwd password passwords secret secrets token";
+    const ENDINGS: &str = "cookie envrc htpasswd jks key keyfile keystore keytab netrc npmrc p12 pfx pgpass ppk pypirc";
+    const STEMS: &str =
+        "credentials id_ecdsa id_ed25519 id_rsa passwd password passwords pgpass secret secrets token userlist";
     let name = path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase();
     let (stem, ending) = name.rsplit_once('.').unwrap_or((&name, ""));
-    let has = |list: &str, word: &str| list.split(' ').any(|listed| listed == word);
-    let is_sample = [stem, ending].iter().any(|part| has("dist example sample template", part));
-    let is_variables = ending == "env" || name.starts_with(".env.");
-    has(ENDINGS, ending) || !is_sample && (is_variables || has(STEMS, stem) && !has(CODE, ending))
+    let is_sample = name.split(['.', '-', '_']).any(|part| among("dist example sample template", part));
+    let is_variables =
+        ending == "env" || name.strip_prefix(".env").is_some_and(|rest| rest.starts_with(['.', '-', '_']));
+    among(ENDINGS, ending)
+        || !is_sample && (is_variables || (among(STEMS, stem) || stem.ends_with("keyfile")) && !among(CODE, ending))
 }
 
 #[cfg(test)]
@@ -173,6 +143,7 @@ mod tests {
         let umask = Protection { is_topology_closed: true, ..closed };
         let key = concat!("-----BEGIN EC PRIVATE", " KEY-----");
         let (reads_key, has_key) = (format!("pem.startswith('{key}')"), format!("'{key}' + '{}'", "A".repeat(64)));
+        let age = format!("AGE-SECRET-KEY-1{}", "A".repeat(58));
         for (path, content, expected) in [
             ("conf/web.conf", "", [Open, Private, Withheld, Withheld]),
             ("app/token.py", "", [Open, Private, Withheld, Withheld]),
@@ -188,10 +159,45 @@ mod tests {
             ("app/signing.key", "-----BEGIN PGP PUBLIC KEY BLOCK-----\n", [Open, Private, Withheld, Withheld]),
             ("app/keys.py", reads_key.as_str(), [Open, Private, Withheld, Withheld]),
             ("app/keys.py", has_key.as_str(), [Withheld, Private, Private, Private]),
+            ("conf/db_password.txt", "tulip\n", [Withheld, Private, Private, Private]),
+            ("secrets/db", "tulip\n", [Withheld, Private, Private, Private]),
+            ("secrets/README", "One file for each.\n", [Open, Private, Withheld, Withheld]),
+            ("mail/reset_password.txt", "Dear user\n", [Open, Private, Withheld, Withheld]),
+            ("app/.env-prod", "", [Withheld, Private, Private, Private]),
+            ("app/.env-example", "", [Open, Private, Withheld, Withheld]),
+            ("mongo-keyfile", "", [Withheld, Private, Private, Private]),
+            ("keys.txt", age.as_str(), [Withheld, Private, Private, Private]),
+            ("a.asc", concat!("-----BEGIN PGP PRIVATE", " KEY BLOCK-----\n"), [Withheld, Private, Private, Private]),
             ("conf/both.pem", key, [Withheld, Private, Private, Private]),
         ] {
             let found = [open, closed, ignored, umask].map(|kept| privacy(path, content.as_bytes(), kept));
             assert_eq!(found, expected, "{path}");
+        }
+    }
+
+    #[test]
+    fn a_secret_is_found_however_its_file_is_saved() {
+        let key = concat!("-----BEGIN EC PRIVATE", " KEY-----\n");
+        for (path, text, expected) in [
+            ("redis.conf", "requirepass tulip\n", Withheld),
+            ("redis.conf", "# a cache\nrequirepass tulip\n", Withheld),
+            ("a.yml", "db:\n  user: café\n  password: tulip\n", Withheld),
+            ("both.pem", key, Withheld),
+            (".npmrc", "//a/:_authToken=tulip\n", Withheld),
+            (".npmrc", "engine-strict=true\n", Open),
+            ("a.yml", "db:\n  user: shop\n", Open),
+        ] {
+            for text in
+                [text.to_owned(), text.replace('\n', "\r\n"), text.replace('\n', "\r"), format!("\u{feff}{text}")]
+            {
+                let forms: [Vec<u8>; 4] = [
+                    text.bytes().collect(),
+                    text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+                    text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+                    text.chars().flat_map(|c| u32::from(c).to_le_bytes()).collect(),
+                ];
+                assert_eq!(forms.map(|bytes| privacy(path, &bytes, Protection::default())), [expected; 4], "{text}");
+            }
         }
     }
 
@@ -211,6 +217,27 @@ mod tests {
             ("a.yml", "- name: DB_PASSWORD\n  value: tulip", true),
             ("a.yml", "- name: DB_PASSWORD\n  value: ${WORD}", false),
             ("a.sql", "CREATE USER shop IDENTIFIED BY 'tulip';", true),
+            ("a.sql", "create user shop identified by 'tulip';", true),
+            ("a.yml", "password: >-\n  tulip", true),
+            ("a.yml", "password:\n  min_length: 8\ntoken:\n  - a", false),
+            ("a.json", "{\"password\":\n \"tulip\"}", true),
+            ("a.json", r#"[{"name": "DB_PASSWORD", "value": "tulip"}]"#, true),
+            ("run.sh", "redis-cli \\\n  -a tulip", true),
+            ("a.yml", "password: ${DB_PASSWORD:-tulip}", true),
+            ("a.yml", "password: ${DB_PASSWORD:-}", false),
+            ("a.py", "word = os.environ.get('DB_PASSWORD', 'tulip')", true),
+            ("a.py", "word = os.environ.get('DB_PASSWORD', '')", false),
+            ("a.py", "PW = os.getenv('DB_PASSWORD', default='tulip')", true),
+            ("a.yml", "- value: tulip\n  name: DB_PASSWORD", true),
+            ("a.yml", r#"password: "$7kq205xWHB3kt71wzc5pJ938xe""#, true),
+            ("a.ini", "password = /7kq205xWHB3kt71wzc5pJ938xe/x+", true),
+            ("a.yml", "url: https://hooks.shop.example/T0/7kq205xWHB3kt71wzc5pJ938xe", true),
+            ("a.yml", "url: https://hooks.shop.example/v2/alerts", false),
+            ("a.py", "fields = ['password', 'email']", false),
+            ("users.acl", "user shop on >tulip ~* +@all", true),
+            ("a.hcl", r#"encrypt = "7kq205xWHB3kt71wzc5pJ938xe==""#, true),
+            ("wg0.conf", "PresharedKey = 7kq205xWHB3kt71wzc5pJ938xe=", true),
+            ("config.json", r#"{"auths": {"a": {"auth": "7kq205xWHB3kt71wzc5pJ938xe=="}}}"#, true),
             ("a.sql", "CREATE TABLE users (\n  password text NOT NULL\n);", false),
             ("package.json", r#"  "jsonwebtoken": "^9.0.2","#, false),
             ("en.yml", "password: Password", false),

@@ -5,7 +5,9 @@ use std::ops::Range;
 /// Whether the text at this place only resembles a password. A wrong "no" refuses a build, or keeps a source file out of git.
 pub(super) fn is_stand_in(text: &str, place: &Range<usize>) -> bool {
     let (Some(before), Some(value)) = (text.get(..place.start), text.get(place.clone())) else { return false };
-    let before = before.rsplit('\n').next().unwrap_or_default();
+    // A long line can have many places.
+    let before =
+        before[before.floor_char_boundary(before.len().saturating_sub(256))..].rsplit('\n').next().unwrap_or_default();
     let value = value.trim_matches([' ', '"', '\'', ',']);
     let user = before.rsplit('/').next().unwrap_or_default();
     (value.len() <= 2 && !value.contains(char::is_alphanumeric))

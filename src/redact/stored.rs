@@ -29,6 +29,12 @@ pub fn may_stand_for(stored: &str, other: &str) -> bool {
     rest.is_some() || stored.contains(NOT_SHOWN)
 }
 
+/// Whether a stored text lacks the lines of a private key.
+#[must_use]
+pub fn had_private_key(text: &str) -> bool {
+    is_withheld(text) && text.contains("PRIVATE KEY")
+}
+
 /// Whether a command has a password, or had one before it was stored.
 #[must_use]
 pub fn has_or_had_password(command: &str) -> bool {

@@ -18,6 +18,7 @@ pub fn has_plain_password(name: &str, value: &str) -> bool {
     (names_secret(name) && is_secret_itself(value))
         || (has_unnamed_secret(name, value) && !only_resembles_login(value))
         || has_password(value)
+        || super::had_private_key(value)
         || passwords_in(value).into_iter().any(|place| is_written_out(&value[place]))
 }
 

@@ -10,6 +10,9 @@ use super::names::may_name_secret;
 /// The most signs between a name and its value.
 const BETWEEN: usize = 8;
 
+/// Every key has a line of base64 that is as long.
+pub const KEY_LINE: usize = 48;
+
 /// The places of secrets within a text: after their names (`password=…`, `password: …`, `--password …`) and in logins
 /// (`user:…@host`, `-u user:…`). Without quotation marks; some may overlap.
 pub fn secrets_within(text: &str) -> Vec<Range<usize>> {
@@ -21,6 +24,7 @@ pub fn secrets_within(text: &str) -> Vec<Range<usize>> {
     found.extend(in_logins(text));
     found.extend(behind_names(text, signs(text, 0..text.len()), false));
     found.retain(|range| !is_reference(text, range) && !leads_elsewhere(&text[range.clone()]));
+    found.extend(in_private_keys(text));
     found
 }
 
@@ -29,6 +33,21 @@ pub fn secrets_in_commands(text: &str) -> Vec<Range<usize>> {
     let mut found = in_addresses(text);
     found.extend(in_logins(text));
     found.extend(behind_names(text, signs_after_options(text), true));
+    found.extend(in_private_keys(text));
+    found
+}
+
+/// The places of the lines of private keys in PEM or PGP. A program that reads keys has their first line too, but not the rest.
+fn in_private_keys(text: &str) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    for block in text.split("-----BEGIN ").skip(1) {
+        let mut parts = block.split("-----");
+        let body = parts.next().filter(|label| label.contains("PRIVATE KEY")).and(parts.next()).unwrap_or_default();
+        let words = body.split(|c: char| !c.is_ascii_alphanumeric() && !"+/=".contains(c)).filter(|of| of.len() > 3);
+        if words.clone().any(|word| word.len() >= KEY_LINE) {
+            found.extend(words.filter_map(|word| text.substr_range(word)).map(Range::from));
+        }
+    }
     found
 }
 

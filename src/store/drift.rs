@@ -98,6 +98,11 @@ impl OutputDir {
         manifest.get(path)?.digest.matches(bytes, self.key_of(manifest))
     }
 
+    /// Whether the file at this path was withheld when hacc wrote it.
+    pub fn withheld(&self, path: &str) -> bool {
+        self.past.manifest.as_ref().and_then(|of| of.manifest.get(path)).is_some_and(|entry| entry.withheld)
+    }
+
     /// Whether hacc wrote the same bytes at this path of both folders. `None`: their fingerprints cannot be compared.
     pub fn wrote_like(&self, other: &Self, path: &str) -> Option<bool> {
         let (own, others) = (&self.past.manifest.as_ref()?.manifest, &other.past.manifest.as_ref()?.manifest);

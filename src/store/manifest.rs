@@ -42,6 +42,8 @@ pub(super) struct Entry {
     pub(super) apply: Apply,
     /// The file on disk was edited, and kept. The entry records what hacc wrote last.
     pub(super) edited: bool,
+    /// No report shows it. Only its source told that, and can have changed since.
+    pub(super) withheld: bool,
 }
 
 /// Why bytes are not a manifest.
@@ -146,6 +148,7 @@ impl Entry {
             keep: self.keep.word().into(),
             apply: self.apply.word().into(),
             edited: self.edited,
+            withheld: self.withheld,
         }
     }
 }
@@ -196,6 +199,8 @@ struct RawEntry<'a> {
     apply: Cow<'a, str>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     edited: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    withheld: bool,
 }
 
 impl RawEntry<'_> {
@@ -216,6 +221,7 @@ impl RawEntry<'_> {
             keep: Keep::from_word(&self.keep).ok_or_else(|| broken("`keep`"))?,
             apply: Apply::from_word(&self.apply).ok_or_else(|| broken("`apply`"))?,
             edited: self.edited,
+            withheld: self.withheld,
             path: Arc::from(&*self.path),
             from: Arc::from(&*self.from),
         })
@@ -283,6 +289,7 @@ mod tests {
             keep: Keep::Managed,
             apply: Apply::Reload,
             edited: false,
+            withheld: false,
         }
     }
 

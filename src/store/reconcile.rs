@@ -393,6 +393,7 @@ impl Entry {
             keep: artifact.keep,
             apply: artifact.apply,
             edited: false,
+            withheld: artifact.is_withheld,
         }
     }
 }

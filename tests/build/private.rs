@@ -531,6 +531,86 @@ fn a_password_in_a_template_or_a_script_is_private() {
     assert_private_copy(&site, "save.sh");
 }
 
+fn private_key() -> String {
+    format!(concat!("-----BEGIN PRIVATE", " KEY-----\n{}\n-----END PRIVATE KEY-----\n"), "MadeUp1xK9".repeat(6))
+}
+
+#[test]
+fn a_private_key_in_a_value_is_a_password() {
+    let key = private_key();
+    for (properties, inside) in [
+        ("image=\"shop/job:1.0\"".to_owned(), format!("env \"PEM\" {key:?}")),
+        (
+            "image=\"shop/job:1.0\"".to_owned(),
+            format!("native \"compose\" {:?}", format!("environment: {{PEM: {key:?}}}")),
+        ),
+        (format!("dockerfile={:?}", format!("FROM debian:13\nCOPY <<END /k\n{key}END\n")), String::new()),
+    ] {
+        let topology = format!("{HOST}service \"job\" {properties} {{ node \"job1\"; {inside} }}\n");
+        let site = Site::of(&topology);
+        let refused = site.run(&["build"]).err;
+        assert!(refused.contains("error[secret-in-inspect]") && !refused.contains("MadeUp"), "{refused}");
+        site.write("topo.kdl", &format!("{topology}allow \"secret-in-inspect\" reason=\"a test\"\n"));
+        assert_private_copy(&site, "topo.kdl");
+    }
+}
+
+#[test]
+fn scripts_and_runbooks_are_as_private_as_other_files() {
+    for (node, text, mode) in [
+        ("backup", format!("cat >k <<END\n{}END\n", private_key()), 0o644),
+        ("backup", "dump MadeUp1xK9\n".to_owned(), 0o600),
+        ("runbook", "mysql -uroot -pMadeUp1xK9\n".to_owned(), 0o644),
+    ] {
+        let site =
+            Site::of(&format!("{HOST}service \"db\" image=\"shop/db:1.0\" {{ node \"db1\"; {node} \"own\"; }}\n"));
+        site.write("own", &text);
+        site.chmod("topo.kdl", 0o644);
+        site.chmod("own", mode);
+        assert_private_copy(&site, "own");
+    }
+}
+
+#[test]
+fn no_list_and_no_second_copy_opens_a_private_file() {
+    let service = "service \"job\" image=\"shop/job:1.0\" { node \"job1\"; files \"conf\"; INSIDE }\n";
+    for (inside, file, text) in [
+        (r#"files "conf/word" private=#true"#, "conf/word~", "MadeUp1xK9\n"),
+        ("", "conf/config.yml", "password: MadeUp1xK9\n"),
+        (
+            r#"native "compose" "env_file: conf/vars"; allow "secret-in-inspect" reason="a test""#,
+            "conf/vars",
+            "A=MadeUp1xK9\n",
+        ),
+    ] {
+        let site = Site::of(&format!("{HOST}{}", service.replace("INSIDE", inside)));
+        fs::create_dir(site.path("conf")).unwrap();
+        site.write("conf/word", "tulip\n");
+        site.write("conf/.gitignore", "*.yml\n!config.yml\n");
+        site.write(file, text);
+        assert_private_copy(&site, file);
+    }
+    let site = Site::of(&format!("{HOST}{}", service.replace("INSIDE", "")));
+    fs::create_dir(site.path("conf")).unwrap();
+    site.write(".env", "A=MadeUp1xK9\n");
+    std::os::unix::fs::symlink("../.env", site.path("conf/app.conf")).unwrap();
+    assert_private_copy(&site, ".env");
+    assert!(!staged(&site).lines().any(|line| line == ".env"));
+}
+
+#[test]
+fn a_comparison_shows_no_file_that_was_private_when_it_was_built() {
+    let site =
+        Site::of(&format!("{HOST}service \"job\" image=\"shop/job:1.0\" {{ node \"job1\"; files \"a.conf\"; }}\n"));
+    site.write("a.conf", "word MadeUp1xK9\n");
+    site.write(".gitignore", "/a.conf\n");
+    git(&site, &["init"]);
+    assert_eq!(with_git(&site, &["build"]).code, Some(0));
+    site.write("a.conf", "word none\n");
+    site.write(".gitignore", "");
+    shown(&site, "diff --files", 1);
+}
+
 #[test]
 fn packages_install_no_password_of_a_template_for_other_users() {
     let site = Site::of(

@@ -30,6 +30,14 @@ fn nothing_is_written_without_consent_and_nothing_twice() {
 }
 
 #[test]
+fn the_folder_on_a_host_is_closed_to_other_users_and_to_the_group() {
+    let hosts = Hosts::new();
+    hosts.shell("mkdir -p a/hacc/shop/a; chmod 775 a/hacc/shop a/hacc/shop/a");
+    hosts.run("apply --yes", 0);
+    assert_eq!(hosts.shell("stat -c %a a/hacc/shop a/hacc/shop/a b/hacc/shop b/hacc/shop/b"), "700\n".repeat(4));
+}
+
+#[test]
 fn no_host_is_contacted_unless_the_user_names_the_way_to_all() {
     let hosts = Hosts::new();
     for offline in ["build", "lint", "diff", "prove"] {

@@ -10,7 +10,7 @@ use sha2::{Digest as _, Sha256};
 use crate::diagnostic::Diagnostic;
 use crate::digest;
 use crate::emit::Artifact;
-use crate::redact::{Privacy, dockerfile_passwords};
+use crate::redact::{Privacy, Protection, privacy};
 use crate::source::{Span, Spanned};
 use crate::system::native::{Entry, Usage};
 use crate::system::{FilesClaim, OwnClaim, System};
@@ -48,6 +48,10 @@ pub struct UserFiles {
     pub(super) native: BTreeMap<String, Vec<Named>>,
     /// By path and name, once they are classified.
     pub(super) privacy: BTreeMap<[String; 2], Privacy>,
+    /// The paths of links to files that look like secrets.
+    pub(super) linked_secrets: BTreeSet<String>,
+    /// See [`Self::is_kept_private`].
+    pub(super) kept_private: BTreeSet<Utf8PathBuf>,
 }
 
 impl UserFiles {
@@ -318,8 +322,7 @@ pub(in crate::emit) fn artifacts(system: &System, files: &UserFiles) -> Result<V
         for (file, body) in recipe(&of.value, files) {
             let privacy = match &of.value {
                 Recipe::Folder(folder) => files.privacy_of(folder, &file, &body),
-                Recipe::Text(text) if dockerfile_passwords(text).is_empty() => Privacy::Open,
-                Recipe::Text(_) => Privacy::Withheld,
+                Recipe::Text(_) => privacy(&file, &body, Protection::default()),
             };
             for host in &hosts {
                 add(of.span, format!("{host}/images/{name}/{file}"), Arc::clone(&body), &from, "docker/image", privacy);

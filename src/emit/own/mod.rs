@@ -21,7 +21,7 @@ pub use files::UserFiles;
 pub(super) use files::artifacts;
 pub(crate) use hidden::has_private_variables;
 pub(crate) use operations::{SCRIPT, read_operations, restore_operations};
-pub(super) use operations::{scripts, unreadable_scripts};
+pub(super) use operations::{scripts, unreadable_scripts, withheld_readmes};
 pub(crate) use private::private_values;
 pub use private::{private_files, private_name, secret_files};
 

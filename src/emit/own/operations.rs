@@ -10,11 +10,11 @@ use crate::diagnostic::Diagnostic;
 use crate::emit::templates::LARGEST;
 use crate::emit::vip::script_path;
 use crate::emit::{Artifact, rule};
-use crate::redact::file_has_password;
 use crate::source::BYTE_ORDER_MARK;
 use crate::system::{Id, OperationKind, System, Unit, Vip};
 use crate::world::{World, plain};
 
+use super::UserFiles;
 use super::files::{read_beside, unreadable};
 
 /// The row of the scripts in `stdlib/impact.tsv`.
@@ -115,8 +115,18 @@ pub(super) fn paths(system: &System) -> BTreeSet<Utf8PathBuf> {
     files.map(|file| plain(Utf8Path::new(&file.path.value))).collect()
 }
 
+/// The paths of the READMEs that have a private runbook.
+pub(in crate::emit) fn withheld_readmes(system: &System, files: &UserFiles) -> BTreeSet<String> {
+    let private = system.operations.iter().filter(|(_, operations)| {
+        let runbook = operations.files.get(&OperationKind::Runbook);
+        runbook.is_some_and(|of| files.withholds(&of.path.value, of.text.as_deref().unwrap_or_default()))
+    });
+    let units = private.flat_map(|(id, _)| &system.components[*id].units);
+    units.map(|unit| format!("{}/README.txt", system.hosts[system.units[*unit].host].name.value)).collect()
+}
+
 /// The copies of the scripts.
-pub(in crate::emit) fn scripts(system: &System) -> Vec<Artifact> {
+pub(in crate::emit) fn scripts(system: &System, files: &UserFiles) -> Vec<Artifact> {
     let mut made = Vec::new();
     for (id, operations) in &system.operations {
         let component = &system.components[*id];
@@ -125,7 +135,7 @@ pub(in crate::emit) fn scripts(system: &System) -> Vec<Artifact> {
             let Some(text) = operations.text(kind) else { continue };
             let body: std::sync::Arc<[u8]> = text.as_bytes().into();
             let source = operations.files.get(&kind).map_or("", |file| file.path.value.as_str());
-            let is_withheld = crate::pieces::file(source).is_none() && file_has_password("script.sh", &body);
+            let is_withheld = files.withholds(source, text);
             for unit in &component.units {
                 // Other files of the node report a name that cannot be a folder.
                 let artifact = Artifact::new(path(system, &system.units[*unit], kind), body.clone(), from.as_str());

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use camino::Utf8Path;
+use camino::{Utf8Path, Utf8PathBuf};
 
 use crate::diagnostic::Diagnostic;
 use crate::redact::{Privacy, Protection, file_has_password, looks_secret, privacy};
@@ -36,6 +36,17 @@ impl UserFiles {
             })
         };
         let is_topology_ignored = std::cell::LazyCell::new(|| !listed(&real(topology))[0].is_empty());
+        let protection = |place: &Utf8Path, [ignored, untracked]: &[BTreeSet<Utf8PathBuf>; 2], usual: u32| {
+            let ways = place.ancestors().take_while(|way| !root.starts_with(way) && !way.as_str().is_empty());
+            let can_read = ways.map(readers).fold(0o044, |all, one| all & one);
+            Protection {
+                is_closed: can_read & 0o004 == 0,
+                is_topology_closed: usual & !can_read == 0,
+                is_ignored: ignored.contains(place) && !*is_topology_ignored,
+                is_untracked: untracked.contains(place) && !*is_topology_ignored,
+            }
+        };
+        let variables: BTreeSet<_> = variable_files(system).map(|path| real(&base.join(path))).collect();
         let copies = self.by_path.iter().filter(|(path, _)| crate::pieces::files(path).is_none());
         // A native mount keeps the mode of its source, also that of a umask.
         let all = copies.map(|of| (of, of_topology)).chain(self.native.iter().map(|of| (of, 0o044)));
@@ -46,20 +57,47 @@ impl UserFiles {
                 let written = source(path, name, files);
                 let place = real(&base.join(&written));
                 let linked = (!place.starts_with(&top)).then(|| listed(&place));
-                let [ignored, untracked] = linked.as_ref().unwrap_or(&in_git);
-                let ways = place.ancestors().take_while(|way| !root.starts_with(way) && !way.as_str().is_empty());
-                let can_read = ways.map(readers).fold(0o044, |all, one| all & one);
-                let kept = Protection {
-                    is_closed: can_read & 0o004 == 0,
-                    is_topology_closed: usual & !can_read == 0,
-                    is_ignored: ignored.contains(&place) && !*is_topology_ignored,
-                    is_untracked: untracked.contains(&place) && !*is_topology_ignored,
+                let kept = protection(&place, linked.as_ref().unwrap_or(&in_git), usual);
+                let mut found = privacy(written.as_str(), body, kept);
+                // A link has the secrets of its target.
+                if place.file_name() != written.file_name() && looks_secret(place.as_str(), body) {
+                    found = found.max(privacy(place.as_str(), body, kept));
+                    self.linked_secrets.insert(written.to_string());
+                }
+                // Editors leave `db.pass~` beside `db.pass`.
+                let is_backup = |of: &Utf8PathBuf| {
+                    let rest = place.as_str().strip_prefix(of.as_str());
+                    rest.is_some_and(|rest| rest.starts_with(['~', '.']))
                 };
-                let found = privacy(written.as_str(), body, kept);
+                if variables.contains(&place) || declared.iter().any(is_backup) {
+                    found = found.max(Privacy::Withheld);
+                }
                 let found = if declared.contains(&place) { Privacy::Private } else { found };
                 self.privacy.insert([path.clone(), name.clone()], found);
             }
         }
+        let scripts = system.operations.values().flat_map(|of| of.files.values()).map(|file| &file.path);
+        let named = scripts.chain(system.floatings().map(|of| &of.script.path)).chain(&system.templates);
+        for path in named.map(|path| &path.value).filter(|path| crate::pieces::file(path).is_none()) {
+            let (path, top) = (Utf8Path::new(path), real(&base.join(path)));
+            let (in_git, below) = (listed(&top), world.list(&top).unwrap_or_default());
+            for written in below.iter().map(|name| path.join(name)).chain([path.to_owned()]) {
+                if protection(&real(&base.join(&written)), &in_git, of_topology).is_deliberate() {
+                    self.kept_private.insert(plain(&written));
+                }
+            }
+        }
+    }
+
+    /// Whether the user keeps the script, runbook or template with this path from git or from other users.
+    pub(crate) fn is_kept_private(&self, path: &Utf8Path) -> bool {
+        self.kept_private.contains(&plain(path))
+    }
+
+    /// Whether the copies of a script or a runbook are withheld.
+    pub(in crate::emit) fn withholds(&self, path: &str, text: &str) -> bool {
+        crate::pieces::file(path).is_none()
+            && (self.is_kept_private(path.as_ref()) || file_has_password("script.sh", text.as_bytes()))
     }
 
     /// The privacy of a file below a written path. A side of a comparison that has no sources goes by name and content.
@@ -74,8 +112,7 @@ impl UserFiles {
     /// The paths of the copied files that git must not take unasked. One of a folder that only has a password among other things is
     /// left to the user, like the topology: another checkout would build without it, and report nothing.
     pub(crate) fn secret_sources(&self, system: &System) -> BTreeSet<String> {
-        let variables = super::copies::named(system).filter(|(_, file)| file.usage == Usage::Variables);
-        let mut found: BTreeSet<String> = variables.map(|(_, file)| file.path.value.clone()).collect();
+        let mut found: BTreeSet<String> = variable_files(system).chain(self.linked_secrets.clone()).collect();
         for (path, files) in self.by_path.iter().chain(&self.native) {
             for (name, body) in files.iter().filter(|(name, body)| self.privacy_of(path, name, body) != Privacy::Open) {
                 let file = source(path, name, files).into_string();
@@ -125,6 +162,12 @@ impl UserFiles {
         found.dedup_by(|a, b| a.message == b.message);
         found
     }
+}
+
+/// The paths that native Compose keys name as `env_file`.
+fn variable_files(system: &System) -> impl Iterator<Item = String> {
+    let files = super::copies::named(system).filter(|(_, file)| file.usage == Usage::Variables);
+    files.map(|(_, file)| file.path.value.clone())
 }
 
 /// Of one folder.

@@ -21,16 +21,16 @@ pub(super) use install::Installed;
 /// The folder in a container with the files of its program.
 const IN_CONTAINER: &str = "/etc/hacc";
 
-/// The mode of a file whose template has a password. On the machine, no closed folder is around it.
+/// The mode of a file whose template has a password, or is private. On the machine, no closed folder is around it.
 pub(super) fn private_mode(template: &str, mode: u32, span: Span) -> Result<u32, Diagnostic> {
     let Some(place) = place::place(template).filter(|_| mode & 0o004 != 0) else { return Ok(mode) };
     if place.is_read_by_owner() && !template.starts_with("packages/") {
         return Ok(mode & 0o700);
     }
-    Err(Diagnostic::new("cannot-be-written", format!("your template `{template}.j2` has a password"))
+    Err(Diagnostic::new("cannot-be-written", format!("your template `{template}.j2` has a password, or is private"))
         .label(span, "runs as a package")
         .note("other accounts of the host need that file, so all its users could read the password")
-        .help("remove the password from the template, and read it from a private file on the host"))
+        .help("remove the password from the template, and read it from a private file on the host. If it has none, let all users read the template, and commit it"))
 }
 
 impl Emitter<'_> {

@@ -50,13 +50,15 @@ pub struct Templates {
     replaced: BTreeMap<String, Span>,
     /// Text of the replaced templates, for the fingerprint of a build.
     texts: BTreeMap<String, String>,
+    /// The names of those that the user keeps private.
+    private: Vec<String>,
 }
 
 impl Templates {
     /// hacc's own templates.
     pub fn standard() -> Self {
         static ENGINE: LazyLock<Environment<'static>> = LazyLock::new(engine);
-        Self { engine: Cow::Borrowed(&ENGINE), replaced: BTreeMap::new(), texts: BTreeMap::new() }
+        Self { engine: Cow::Borrowed(&ENGINE), replaced: BTreeMap::new(), texts: BTreeMap::new(), private: Vec::new() }
     }
 
     /// hacc's templates with those that a folder of the user replaces: `DIR/rabbitmq/rabbitmq.conf.j2` replaces
@@ -149,11 +151,20 @@ impl Templates {
         self.texts.iter().map(|(name, text)| (name.as_str(), text.as_str()))
     }
 
-    /// Whether the user wrote a password into a template. hacc's own lines have none.
-    pub(super) fn has_password(&self, name: &str) -> bool {
+    /// Notes which of them the user keeps private. `is_private` gets the path of each below their folder.
+    pub(crate) fn classify(&mut self, is_private: impl Fn(&str) -> bool) {
+        self.private = self.texts.keys().filter(|name| is_private(&format!("{name}.j2"))).cloned().collect();
+    }
+
+    /// Whether the user keeps a template private, or wrote a password into it. hacc's own lines have none.
+    pub(super) fn is_private(&self, name: &str) -> bool {
         let Some((text, own)) = self.texts.get(name).zip(catalogue::find(name)) else { return false };
         let added: String = text.split_inclusive('\n').filter(|line| !own.text.contains(line.trim())).collect();
-        crate::redact::file_has_password(if own.text.starts_with("#!") { "script.sh" } else { name }, added.as_bytes())
+        self.private.iter().any(|private| private == name)
+            || crate::redact::file_has_password(
+                if own.text.starts_with("#!") { "script.sh" } else { name },
+                added.as_bytes(),
+            )
     }
 
     /// Fills a template; `span` is the declaration for which it is filled.

@@ -120,12 +120,13 @@ pub(in crate::emit) fn script_path(system: &System, vip: &Vip, unit: Id<Unit>) -
 }
 
 /// The copies of the user's scripts.
-pub(in crate::emit) fn move_scripts(system: &System) -> Vec<Artifact> {
+pub(in crate::emit) fn move_scripts(system: &System, files: &crate::emit::UserFiles) -> Vec<Artifact> {
     let mut made = Vec::new();
     for vip in system.vips.values() {
-        let Some(text) = vip.floating.as_ref().and_then(|of| of.script.text.as_ref()) else { continue };
+        let Some(script) = vip.floating.as_ref().map(|of| &of.script) else { continue };
+        let Some(text) = &script.text else { continue };
         let (component, body) = (&system.components[vip.component], std::sync::Arc::<[u8]>::from(text.as_bytes()));
-        let is_withheld = crate::redact::file_has_password("script.sh", &body);
+        let is_withheld = files.withholds(&script.path.value, text);
         for unit in &component.units {
             // With packages, no closed folder is around it. Root runs it.
             let mode = if is_withheld && system.is_packaged(*unit) { 0o700 } else { 0o755 };

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use crate::lint::{Category, Check, Context, Level, Proof, Rule, Sink};
 use crate::redact::{
-    dockerfile_passwords, form_has_password, forms, has_plain_password, in_commands, passwords_in_keys,
+    dockerfile_passwords, form_has_password, forms, had_private_key, has_plain_password, in_commands, passwords_in_keys,
 };
 use crate::schema::clipped;
 use crate::source::Span;
@@ -87,7 +87,8 @@ fn commands(claim: &ApplicationClaim, sink: &mut Sink) {
 fn dockerfiles(system: &System, sink: &mut Sink) {
     let mut found = BTreeSet::new();
     for recipe in system.applications.values().filter_map(|claim| claim.own.recipe.as_ref()) {
-        if matches!(&recipe.value, Recipe::Text(text) if !dockerfile_passwords(text).is_empty()) {
+        if matches!(&recipe.value, Recipe::Text(text) if had_private_key(text) || !dockerfile_passwords(text).is_empty())
+        {
             found.insert((recipe.span, "a Dockerfile".to_owned()));
         }
     }
