@@ -82,7 +82,7 @@ pub(super) fn files(existing: &Existing) -> Vec<(Concern, LeftOut)> {
         (concern, LeftOut { concern: concern.word(), place, text, means: Some(note) })
     });
     let running = folder.projects.iter().filter(|project| !project.is_aside);
-    let commands = running.filter_map(|project| project.amendment.as_ref()).map(|amendment| {
+    let commands = running.filter_map(|project| project.amendment_or_stop()).map(|amendment| {
         let place = Place {
             path: amendment.source.clone(),
             line: u32::try_from(amendment.line).unwrap_or(u32::MAX),

@@ -54,25 +54,37 @@ fn a_script_that_stops_a_member_has_to_start_it_again() {
         ("CTL stop_app; docker compose exec mq3 rabbitmqctl start_app", "unknown"),
         ("CTL stop_app; CTL reset; CTL start_app", "unknown"),
         ("CTL shutdown", "unknown"),
+    ] {
+        let script = script.replace("CTL", "docker compose exec mq2 rabbitmqctl");
+        assert_eq!(brokers(["${A}"; 3], &script, "its script does not"), expected, "{script}");
+    }
+}
+
+#[test]
+fn a_script_that_can_stop_a_container_leaves_a_gap() {
+    for (script, expected) in [
         ("docker compose stop -t 5 mq2", "unknown"),
-        ("docker compose stop mq2; docker compose start mq2", "yes"),
-        ("docker compose stop mq2; docker compose start mq3", "unknown"),
-        ("docker compose rm -sf mq2; docker compose up -d", "yes"),
+        ("docker compose stop mq2; [ -f all ] && docker compose start mq2", "unknown"),
+        ("drop() { docker compose rm -sf mq2; }; docker compose up -d; drop", "unknown"),
+        ("docker compose stop; docker compose start mq1 mq2", "unknown"),
         ("for n in 2 3; do docker rm -f shop-mq$n-1; done", "unknown"),
         ("docker kill \"$1\"", "unknown"),
         ("ssh -p 22 vm 'cd shop && docker compose stop mq2'", "unknown"),
-        ("ssh vm sudo docker compose stop mq2; sh -c 'docker compose start mq2'", "yes"),
         ("ssh vm bash -s <<END\ndocker compose stop mq2\nEND", "unknown"),
         ("sudo env A=1 sh -c 'docker compose stop mq2'", "unknown"),
         ("$SUDO docker compose stop mq2", "unknown"),
         ("docker ps -q | xargs docker stop", "unknown"),
         ("dc() { docker compose \"$@\"; }; dc stop mq2", "unknown"),
+        ("$TOOL stop mq2", "unknown"),
+        ("retry 3 dc stop mq2", "unknown"),
+        ("trap 'podman stop shop_mq2_1' EXIT", "unknown"),
         ("docker compose kill -s HUP mq2", "yes"),
-        ("docker rm -f builder", "yes"),
+        ("docker compose stop -t \"$WAIT\"; docker compose start", "yes"),
+        ("docker compose stop grafana; docker rm -f builder; docker rm \"$1\"", "yes"),
+        ("echo 'Try docker compose stop mq2'; rm -rf mq2; kill \"$1\"", "yes"),
         ("systemctl stop rabbitmq-server", "yes"),
     ] {
-        let script = script.replace("CTL", "docker compose exec mq2 rabbitmqctl");
-        assert_eq!(brokers(["${A}"; 3], &script, "its script does not"), expected, "{script}");
+        assert_eq!(brokers(["${A}"; 3], script, "this command can stop a member"), expected, "{script}");
     }
 }
 
@@ -110,6 +122,13 @@ fn a_script_can_stop_the_service_of_a_machine() {
         ("systemctl disable --now consul", "unknown"),
         ("consul leave", "unknown"),
         ("service consul stop; systemctl start consul", "yes"),
+        ("systemctl stop consul && sleep 5 && systemctl start consul", "yes"),
+        ("systemctl stop consul || exit 1; systemctl start consul", "yes"),
+        ("systemctl stop consul || systemctl start consul", "unknown"),
+        ("systemctl stop consul; [ -f all ] && sh -c 'systemctl start consul'", "unknown"),
+        ("if few; then systemctl stop consul; else systemctl start consul; fi", "unknown"),
+        ("systemctl stop consul; if few; then exit; fi; systemctl start consul", "unknown"),
+        ("drop() { systemctl stop consul; }; systemctl start consul; drop", "unknown"),
         ("systemctl stop firewalld", "yes"),
     ] {
         assert_eq!(servers(OPEN, script, "its script does not"), expected, "{script}");

@@ -251,12 +251,12 @@ impl Folder {
         world: &dyn World,
         paths: &[Utf8PathBuf],
         mut found: Vec<Found>,
-        (map, mounted): (&[Mapping], &mounted::ByMount),
+        (given, mounted): (&[Mapping], &mounted::ByMount),
         sources: &mut SourceMap,
     ) -> Self {
         let mut folder = self;
         let mut own = Own::read(world, &beside(world, &found), sources, &mut folder.errors);
-        own.map.extend_from_slice(map);
+        own.map.extend_from_slice(given);
         let mut map = std::mem::take(&mut own.map);
         // A hook names only the changed files of a deployment, or none of them.
         let is_found = |path: &Utf8PathBuf| {
@@ -270,7 +270,7 @@ impl Folder {
         found.sort();
         let mut survey = Survey::of(world, &found, &map, mounted);
         drop(found);
-        survey.take_commands(world, &folder.skipped);
+        survey.take_commands(world, given, &folder.skipped);
         if let Some(rendered) = world.rendered() {
             survey.take_rendered(world, rendered, (&map, folder.skipped.as_slice()));
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use camino::{Utf8Path, Utf8PathBuf};
 
+use super::excluded::Exclusions;
 use super::hints::Hints;
 use super::name::{self, Format, Name};
 use super::recognise::{Verdict, recognise};
@@ -12,11 +13,11 @@ use super::unchecked::{self, Unchecked, UncheckedReason};
 use super::walk::Found;
 use super::{FileType, Kind, LOOK_AT, Mapping, Skip, Skipped, Take, Text, Why, map, mounted, own, quoted, text};
 use crate::readers::among;
-use crate::readers::started::{Commands, MANUALS, PROGRAMS};
+use crate::readers::started::{Commands, MANUALS, PROGRAMS, names};
 use crate::source::limits::{ADOPTED_FILES, ADOPTED_TEXT};
 use crate::source::{Encoding, Generated};
 use crate::threads;
-use crate::world::World;
+use crate::world::{EntryKind, World};
 
 /// Bytes of a file in which hacc looks for commands.
 const WITH_COMMANDS: usize = 1 << 20;
@@ -102,7 +103,7 @@ impl Survey {
             }
             return Err(why);
         }
-        if name.plain == "package.json" || name.plain.ends_with(".tf.json") {
+        if among("composer.json deno.json package.json", &name.plain) || name.plain.ends_with(".tf.json") {
             self.with_commands.push(path.to_owned());
         }
         let start = start()?;
@@ -159,18 +160,30 @@ impl Survey {
         }
     }
 
-    /// Adds the commands of programs, of manuals, and of GitHub's workflows, whose folder is not entered.
-    pub fn take_commands(&mut self, world: &dyn World, skipped: &[Skipped]) {
+    /// Adds the commands of programs, of manuals, and of `.github`, which is not entered.
+    pub fn take_commands(&mut self, world: &dyn World, map: &[Mapping], skipped: &[Skipped]) {
         let mut paths = std::mem::take(&mut self.with_commands);
-        for folder in skipped.iter().filter(|of| of.path.ends_with(".github")).map(|of| of.path.join("workflows")) {
-            let entries = world.entries(&folder, ADOPTED_FILES).unwrap_or_default();
-            paths.extend(entries.into_iter().map(|entry| folder.join(entry.name)));
+        for github in skipped.iter().filter(|of| of.path.ends_with(".github") && of.why != Skip::Excluded) {
+            let mut exclusions = Exclusions::of(world, map);
+            for above in github.path.ancestors().skip(1) {
+                exclusions.enter(world, above);
+            }
+            let mut folders = vec![github.path.clone()];
+            while let Some(folder) = folders.pop() {
+                for entry in world.entries(&folder, ADOPTED_FILES).unwrap_or_default() {
+                    let (path, is_folder) = (folder.join(&entry.name), entry.kind == EntryKind::Folder);
+                    let is_skipped = among(names::SKIPPED_FOLDERS, &entry.name) || entry.name == "ISSUE_TEMPLATE";
+                    if !is_skipped && exclusions.reason(&path, is_folder).is_none() {
+                        (if is_folder { &mut folders } else { &mut paths }).push(path);
+                    }
+                }
+            }
         }
         let each = threads::map_chunks(&paths, 64, |paths| {
             let mut commands = Commands::default();
             for path in paths {
                 let bytes = world.start(path, WITH_COMMANDS).unwrap_or_default();
-                if Commands::can_be_in(&bytes) {
+                if Commands::can_be_in(path, &bytes) {
                     commands.add(path, &beginning(bytes));
                 }
             }

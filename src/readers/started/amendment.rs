@@ -6,7 +6,7 @@ use std::fmt;
 use camino::{Utf8Path, Utf8PathBuf};
 
 use super::MAX_COMPARED;
-use super::commands::{Command, Verb};
+use super::commands::Verb;
 use super::uses::Use;
 use crate::readers::among;
 use crate::readers::compose::{Project, Service, Text};
@@ -38,7 +38,7 @@ pub enum Effect {
     SetsVariable,
     /// `cp other.cfg haproxy.cfg` or `docker update` in the same script.
     ChangesProject,
-    /// `stop db` after `up` in a recipe of Make.
+    /// `stop db`.
     Stops,
     /// `up --abort-on-container-exit`.
     Aborts,
@@ -60,7 +60,7 @@ impl fmt::Display for Effect {
             Self::OtherFiles => "starts another set of Compose files",
             Self::SetsVariable => "can set a variable of the Compose files",
             Self::ChangesProject => "is in a script that changes files or containers of the project",
-            Self::Stops => "stops a service after its start",
+            Self::Stops => "stops a service",
             Self::Aborts => "stops all containers when one ends",
             Self::OnlyCreates => "only creates containers",
             Self::Unfollowed => "may start services in a way that hacc cannot read",
@@ -92,15 +92,18 @@ impl Amendment {
         Self { source: source.to_owned(), line, effect, unstarted, left_out, is_uncertain: false }
     }
 
-    /// What the commands for the files `own` change, or else those for the first one. `None`: one starts the project as it is written.
+    /// What the commands for the files `own` change: first what all their starts do, and then what each one of a script does.
     ///
+    /// hacc does not know which lines of a script run. So a start of all services shows that they are used, but undoes no other start.
     /// `loose`: see [`Uses::loose`](super::uses::Uses::loose). `differs`: what a start of all services changes in their files.
-    pub(super) fn of(
+    /// `is_trial`: whether a command has an overlay for development or tests.
+    pub(super) fn all(
         (uses, loose): (&[&Use<'_>], &[&(Use<'_>, bool)]),
         own: &[usize],
         alone: &BTreeMap<usize, &Project>,
         differs: &dyn Fn(&Use<'_>) -> Option<Effect>,
-    ) -> Option<Self> {
+        is_trial: &dyn Fn(&Use<'_>) -> bool,
+    ) -> Vec<Self> {
         let scalings: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.scales()).take(MAX_COMPARED).collect();
         let mut starts: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.may_start()).collect();
         if starts.is_empty() {
@@ -108,20 +111,32 @@ impl Amendment {
         } else if starts.iter().any(|used| used.has_all(own)) {
             starts.retain(|used| used.has_all(own));
         }
-        if starts.is_empty() {
-            return Self::of_loose(loose, &services(own.iter(), alone));
-        }
         let is_held = !uses.iter().any(|used| used.is("start"));
-        let mut all = Vec::new();
-        for start in starts {
-            let services = services(own.iter().chain(&start.files), alone);
+        let by = |start: &Use<'_>| {
             let other = if is_held && start.is("create") { Some(Effect::OnlyCreates) } else { differs(start) };
-            all.push((start, Self::by(start, &scalings, &services, other)));
-        }
-        if all.iter().any(|(_, one)| one.is_none()) {
-            return Self::beside_whole(&all);
-        }
-        let mut each: Vec<Self> = all.into_iter().filter_map(|(_, one)| one).collect();
+            Self::by(start, &scalings, &services(own.iter().chain(&start.files), alone), other)
+        };
+        let own_services = services(own.iter(), alone);
+        let by_loose = |(start, is_sure): &(Use<'_>, bool)| {
+            let one = Self::by(start, &[], &own_services, start.command.is_opaque.then_some(Effect::Unfollowed))?;
+            Some(Self { is_uncertain: *is_sure, ..Self::at(&one.source, one.line, Effect::Unfollowed) })
+        };
+        let common = if starts.is_empty() {
+            let each = loose.iter().map(|of| (by_loose(of), of.1)).filter(|(one, is_sure)| *is_sure || one.is_some());
+            let each: Option<Vec<Self>> = each.map(|(one, _)| one).collect();
+            each.into_iter().flatten().min_by_key(|one| !one.is_uncertain)
+        } else {
+            starts.into_iter().map(by).collect::<Option<_>>().and_then(Self::common)
+        };
+        let scripted =
+            uses.iter().filter(|used| !used.command.is_manual && used.may_leave_containers() && !is_trial(used));
+        let loose = loose.iter().filter(|(used, _)| !used.command.is_manual);
+        let each = scripted.filter_map(|used| by(used)).chain(loose.filter_map(|of| by_loose(of)));
+        common.into_iter().chain(each.map(|one| Self::at(&one.source, one.line, one.effect))).collect()
+    }
+
+    /// What these starts have in common.
+    fn common(mut each: Vec<Self>) -> Option<Self> {
         // Of a certain start, hacc knows more.
         each.sort_by_key(|one| one.is_uncertain);
         each.into_iter().reduce(|mut first, next| {
@@ -131,44 +146,6 @@ impl Amendment {
             }
             first
         })
-    }
-
-    /// The start that counts because each one without an amendment is only a message, or in another branch of its script.
-    fn beside_whole(all: &[(&Use<'_>, Option<Self>)]) -> Option<Self> {
-        let whole = all.iter().filter(|(_, one)| one.is_none()).map(|(used, _)| used.command);
-        let whole: Vec<&Command> = whole.take(MAX_COMPARED).collect();
-        let is_beside = |a: &Command, b: &Command| a.source == b.source && a.files == b.files;
-        let mut found = None;
-        for own in whole.iter().copied() {
-            let rival = all.iter().find_map(|(used, one)| {
-                let (other, one) = (used.command, one.as_ref()?);
-                let completes =
-                    |of: &&Command| !of.is_message && is_beside(of, other) && other.branches.starts_with(&of.branches);
-                let picks = used.is("up") && (one.picks_services() || used.scales());
-                let is_rival = own.is_message || (picks && is_beside(own, other));
-                (is_rival && !other.is_message && !whole.iter().any(completes)).then_some(one)
-            })?;
-            found = found.or(Some(rival));
-        }
-        found.map(|one| Self::at(&one.source, one.line, one.effect))
-    }
-
-    /// The same as [`Self::of`] for commands that hacc cannot follow, or that can be for another project.
-    fn of_loose(loose: &[&(Use<'_>, bool)], services: &[&Service]) -> Option<Self> {
-        let (mut all, mut each) = (Vec::new(), Vec::new());
-        for (start, is_sure) in loose.iter().copied() {
-            let one = Self::by(start, &[], services, start.command.is_opaque.then_some(Effect::Unfollowed));
-            if let Some(one) = &one {
-                each.push(Self { is_uncertain: *is_sure, ..Self::at(&one.source, one.line, Effect::Unfollowed) });
-            }
-            if *is_sure || one.is_some() {
-                all.push((start, one));
-            }
-        }
-        if all.iter().any(|(_, one)| one.is_none()) {
-            return Self::beside_whole(&all);
-        }
-        each.into_iter().min_by_key(|one| !one.is_uncertain)
     }
 
     /// `other`: its effect if its arguments have none.
@@ -233,8 +210,8 @@ fn without_up<'u, 'c>(uses: &[&'u Use<'c>], own: &[usize]) -> Vec<&'u Use<'c>> {
 
 /// The services that a plain `up` starts, and one with these arguments may not. `None`: an argument is unknown.
 fn unstarted(arguments: &[String], services: &[&Service]) -> Option<BTreeSet<String>> {
-    // A shell expands `mq{1,2}`, systemd `%i`, and `^` continues a line on Windows.
-    let is_unknown = |word: &str| word.contains(['*', '{', '%', '^']);
+    // A shell expands `mq{1,2}`, systemd `%i`, PowerShell `@names`, and `^` continues a line on Windows.
+    let is_unknown = |word: &str| word.contains(['*', '{', '%', '^']) || word.starts_with('@');
     let mut needs: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for service in services {
         needs.entry(service.name.written()).or_default().extend(needed(service));

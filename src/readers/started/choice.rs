@@ -5,13 +5,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camino::{Utf8Path, Utf8PathBuf};
+use camino::Utf8Path;
 use rustc_hash::FxHashSet;
 
-use super::amendment::Effect;
-use super::commands::{ENVRC, Verb};
+use super::commands::Verb;
+use super::effects::Effects;
 use super::uses::{Use, Uses, default_files, number};
-use super::{Amendment, Commands, Environment, Evidence, Invocation, MANUALS, MAX_COMPARED, Purpose, names};
+use super::{Commands, Environment, Evidence, Invocation, MANUALS, MAX_COMPARED, Purpose, names};
 use crate::readers::among;
 use crate::readers::compose::{self, MountKind, Project};
 use crate::readers::folder::{File, Folder};
@@ -83,9 +83,8 @@ pub(in crate::readers) fn choose(
     for n in alone.keys() {
         folders.entry(files[*n].parent()).or_default().push(*n);
     }
-    let uses = Uses::new(files, commands);
-    let mut choice =
-        Choice { folder, alone, outlines, anywhere, folders, commands, uses, merged: FxHashSet::default() };
+    let (uses, effects) = (Uses::new(files, commands), Effects::new(folder, alone, commands));
+    let mut choice = Choice { folder, outlines, anywhere, folders, uses, effects, merged: FxHashSet::default() };
     // Each with the number of the statement that lists its files.
     let mut forms: Vec<(Vec<usize>, Option<usize>)> = Vec::new();
     for (n, stated) in folder.stated.iter().enumerate() {
@@ -102,13 +101,12 @@ pub(in crate::readers) fn choose(
     let mut all = Vec::new();
     for (own, listing) in forms.into_iter().chain(others) {
         let (file, is_default) = (&files[own[0]], choice.merged.contains(&own[0]));
-        let mut one = choice.invocation(own, is_default);
+        let mut one = choice.invocation(own, is_default, listing.is_some());
         // A stated folder stands for its default files, or else for all that run.
         let is_meant = is_default || one.purpose == Purpose::Runs && !with_form.contains(file.parent());
         let stated = listing.or_else(|| folder.statement_about(file.parent()).filter(|_| is_meant));
         if listing.is_some() {
             (one.is_fragment, one.is_open, one.base) = (false, false, None);
-            one.amendment = one.amendment.take().filter(|amendment| !amendment.is_question());
         }
         if stated.is_some() {
             (one.evidence, one.purpose) = (Evidence::Stated, Purpose::Runs);
@@ -133,12 +131,11 @@ pub(in crate::readers) fn choose(
 
 struct Choice<'a> {
     folder: &'a Folder,
-    alone: &'a BTreeMap<usize, &'a Project>,
     outlines: BTreeMap<usize, Outline<'a>>,
     anywhere: FxHashSet<Name<'a>>,
     folders: BTreeMap<&'a Utf8Path, Vec<usize>>,
-    commands: &'a Commands,
     uses: Uses<'a>,
+    effects: Effects<'a>,
     /// The files of the default forms.
     merged: FxHashSet<usize>,
 }
@@ -244,94 +241,6 @@ impl Choice<'_> {
         own.iter().find_map(|n| self.outlines[n].swarm).or(is_swarm.then_some(Span::new(start, start)))
     }
 
-    /// What the commands change. Those of tests do not count.
-    fn amendment(&self, own: &[usize], purpose: Purpose, env_files: &[Utf8PathBuf]) -> Option<Amendment> {
-        let counts = |used: &Use<'_>| purpose != Purpose::Runs || !names::runs_tests(self.folder, &used.command.source);
-        let uses: Vec<_> = self.uses.of(own[0]).filter(|used| counts(used)).collect();
-        let loose = own.iter().filter_map(|n| self.uses.loose.get(n)).flatten();
-        let loose: Vec<_> = loose.filter(|(used, _)| counts(used)).collect();
-        let variables: Vec<&str> = own.iter().flat_map(|n| self.variables(*n)).collect();
-        let of_env = self.uses.defaults.get(self.folder.files[own[0]].parent());
-        let differs = |start: &Use<'_>| {
-            let files = of_env.filter(|_| start.command.files.is_empty()).unwrap_or(&start.files);
-            if self.merged.contains(&own[0]) && files != own {
-                return Some(Effect::OtherFiles);
-            }
-            let own_env = start.env_files();
-            let is_lost = |path: &Utf8PathBuf| self.folder.skipped.binary_search_by(|of| of.path.cmp(path)).is_err();
-            if !variables.is_empty() && (own_env != env_files || own_env.iter().any(is_lost)) {
-                return Some(Effect::SetsVariable);
-            }
-            let changes = self.commands.changes.get(&start.command.source)?;
-            let sets_any = changes.variables.contains("*") || changes.files.contains(".env");
-            if variables.iter().any(|name| sets_any || changes.variables.contains(*name)) {
-                return Some(Effect::SetsVariable);
-            }
-            let is_default = start.command.files.is_empty();
-            let is_read = |name: &String| self.reads(own, name) || (is_default && name.contains("compose.override."));
-            (changes.has_update || changes.files.iter().any(is_read)).then_some(Effect::ChangesProject)
-        };
-        let mut all = uses.iter().copied().chain(loose.iter().map(|(used, _)| used));
-        Amendment::of((&uses, &loose), own, self.alone, &differs)
-            .or_else(|| all.find_map(|used| self.stop_after(used, own)))
-            .or_else(|| self.by_direnv(own, &variables))
-    }
-
-    /// The command with which a recipe in the file of this start stops a service of `own`.
-    fn stop_after(&self, start: &Use<'_>, own: &[usize]) -> Option<Amendment> {
-        let source = &start.command.source;
-        let stopped = &self.commands.changes.get(source).filter(|_| start.is("up"))?.stopped;
-        let services = own.iter().flat_map(|n| &self.alone[n].services);
-        let names = services.flat_map(|of| of.container_name.iter().chain([&of.name])).map(compose::Text::masked);
-        let (_, line) = stopped.iter().find(|(word, _)| {
-            // Compose makes `shop-mq1-1` of the service `mq1`.
-            let stem = word.rsplit_once(['-', '_']).filter(|(_, last)| last.parse::<u32>().is_ok());
-            let is_meant = |name: &str| word.as_str() == name || stem.is_some_and(|(stem, _)| stem.ends_with(name));
-            word.contains('*') || names.clone().any(is_meant)
-        })?;
-        Some(Amendment::at(source, *line, Effect::Stops))
-    }
-
-    /// What an `.envrc` in or above the folder of `own` changes.
-    fn by_direnv(&self, own: &[usize], variables: &[&str]) -> Option<Amendment> {
-        let has_profiles = own.iter().flat_map(|n| &self.alone[n].services).any(|of| !of.profiles.is_empty());
-        self.folder.files[own[0]].parent().ancestors().find_map(|at| {
-            let source = at.join(ENVRC);
-            let set = &self.commands.changes.get(&source)?.variables;
-            let sets_any = set.contains("*") || set.contains("COMPOSE_ENV_FILES");
-            if variables.iter().any(|name| sets_any || set.contains(*name))
-                || (has_profiles && set.contains("COMPOSE_PROFILES"))
-            {
-                return Some(Amendment::at(&source, 1, Effect::SetsVariable));
-            }
-            let lists = self.uses.of(own[0]).filter(|used| used.command.source == source);
-            let is_own = lists.map(|used| used.is_whole && used.files == own).min() == Some(true);
-            let differs = set.contains("COMPOSE_FILE") && self.merged.contains(&own[0]) && !is_own;
-            differs.then(|| Amendment::at(&source, 1, Effect::OtherFiles))
-        })
-    }
-
-    /// Whether hacc has read a file with this name from the disk, as one of `own` or for a mount of theirs.
-    fn reads(&self, own: &[usize], name: &str) -> bool {
-        let mounts = own.iter().flat_map(|n| &self.alone[n].services).flat_map(|service| &service.volumes);
-        let mounted = mounts.filter_map(|mount| self.folder.number(mount.path.as_deref()?));
-        let mut files = own.iter().copied().chain(mounted).map(|n| &self.folder.files[n]);
-        files.any(|file| file.generated.is_none() && file.path.file_name() == Some(name))
-    }
-
-    /// The variables of a file for which hacc takes a default, or the value in `.env`.
-    fn variables(&self, n: usize) -> Vec<&str> {
-        let known: FxHashSet<&str> = self.alone[&n].variables.iter().map(|of| of.name.written()).collect();
-        let each = self.folder.files[n].text.split('$').skip(1).filter_map(|after| {
-            let inner = after.trim_start_matches('{');
-            let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(inner.len());
-            let (name, rest) = inner.split_at(end);
-            let has_default = after.starts_with('{') && rest.trim_start_matches(':').starts_with(['-', '+']);
-            (has_default || known.contains(name)).then_some(name)
-        });
-        each.collect()
-    }
-
     /// The first command that builds or pushes the images of a file, unless another one needs its containers.
     fn preparation(&self, file: usize) -> Option<&Use<'_>> {
         let mut uses = self.uses.of(file).filter(|used| !used.command.is_default);
@@ -339,7 +248,8 @@ impl Choice<'_> {
         uses.find(|used| is_unstarted && !used.command.is_idle && used.command.verb == Verb::Build)
     }
 
-    fn invocation(&self, own: Vec<usize>, is_default: bool) -> Invocation {
+    /// `is_listed`: the user has listed its files.
+    fn invocation(&self, own: Vec<usize>, is_default: bool, is_listed: bool) -> Invocation {
         let (files, outlines, first) = (&self.folder.files, &self.outlines, own[0]);
         let (file, partners) = (&files[first], self.uses.partners.get(&first));
         let beside = &self.folders[file.parent()];
@@ -383,6 +293,7 @@ impl Choice<'_> {
         let starts = uses.clone().filter(|of| of.command.verb <= Verb::Up && of.files == own);
         let env_files: BTreeSet<Vec<_>> = starts.map(Use::env_files).collect();
         let env_files = env_files.first().filter(|_| env_files.len() == 1).cloned().unwrap_or_default();
+        let amendments = self.effects.amendments(&self.uses, (&own, is_default), purpose, &env_files);
         Invocation {
             purpose: if is_fragment { purpose.max(Purpose::Part) } else { purpose },
             evidence,
@@ -394,7 +305,8 @@ impl Choice<'_> {
             base: base.min_by_key(|n| !self.merged.contains(n)),
             is_open: is_fragment || beside.len() > MAX_COMPARED || near.iter().any(is_needed) || is_completed,
             is_amended: uses.clone().any(|of| of.command.amends),
-            amendment: self.amendment(&own, purpose, &env_files),
+            amendment: amendments.into_iter().find(|one| !is_listed || !one.is_question()),
+            stops: self.effects.stops(&self.uses, &own, purpose),
             env_files,
             other_hosts: near.iter().flat_map(|n| &outlines[n].hosts).map(|name| name.to_ascii_lowercase()).collect(),
             files: own,

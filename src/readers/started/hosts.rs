@@ -99,7 +99,7 @@ fn of_projects<'f>(folder: &'f Folder, members: Vec<&'f Member>, projects: Vec<u
         name: project.files.iter().map(|n| folder.files[*n].path.as_str()).collect::<Vec<_>>().join(" + "),
         purpose: project.purpose,
         evidence: project.evidence.clone(),
-        amendment: project.amendment.clone(),
+        amendment: project.amendment_or_stop().cloned(),
         is_swarm: project.swarm.is_some(),
         is_aside: project.is_aside,
         machine: None,

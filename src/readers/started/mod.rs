@@ -1,13 +1,16 @@
 //! Deployments: which files are started together, for what, and how hacc knows.
 //!
 //! ```text
+//! lines     the lines of a text, with the values of their variables
 //! commands  what scripts, Makefiles, workflows, manuals and `.env` do with Compose files
-//! tasks     the same for Ansible's modules
+//! changes   the variables, files and containers that they change besides
+//! tasks     the commands that Ansible's modules stand for
 //! programs  where Python, Go and the like start Compose
 //! uses      the files that each of these commands means
 //! names     what the words of a path say
 //! choice    the files that one `docker compose` merges, and whether Swarm runs them
 //! amendment how the commands start them otherwise than they are written
+//! effects   what all scripts near a project change, and the services that they stop
 //! spare     the configurations that nothing starts
 //! hosts     each machine with its projects or files: its purpose, and the hosts that it can never run with
 //! links     the hosts that belong together
@@ -15,10 +18,13 @@
 //! ```
 
 mod amendment;
+mod changes;
 mod choice;
 mod commands;
+mod effects;
 mod files;
 mod hosts;
+mod lines;
 mod links;
 pub(super) mod names;
 mod programs;
@@ -92,7 +98,7 @@ pub struct Part {
     pub purpose: Purpose,
     /// Why hacc believes that.
     pub evidence: Evidence,
-    /// How its commands start it, if none starts it as it is written.
+    /// How its commands start it, if one may start it otherwise than it is written.
     pub amendment: Option<Amendment>,
     /// Whether Swarm runs it.
     pub is_swarm: bool,
@@ -167,8 +173,10 @@ pub struct Invocation {
     pub(super) is_open: bool,
     /// Whether a command changes its services after the start.
     pub(super) is_amended: bool,
-    /// How its commands start it, if none starts it as it is written.
+    /// How its commands start it, if one may start it otherwise than it is written.
     pub amendment: Option<Amendment>,
+    /// The services that a command can stop.
+    pub(super) stops: BTreeMap<String, Amendment>,
     /// The `--env-file` on which its commands agree.
     pub(super) env_files: Vec<Utf8PathBuf>,
     /// The host names that other files may add.
@@ -184,6 +192,11 @@ impl Invocation {
             _ => self.amendment.as_ref().is_none_or(|amendment| !amendment.is_uncertain),
         };
         is_known && !self.is_aside
+    }
+
+    /// Its amendment, or else a command that stops one of its services.
+    pub fn amendment_or_stop(&self) -> Option<&Amendment> {
+        self.amendment.as_ref().or_else(|| self.stops.values().next())
     }
 
     /// Whether its commands start other services, but not this one.

@@ -26,7 +26,7 @@ const UP: &str = "\"up\"|'up'|\"up |'up |\" up |' up |} up |.up(|.upall(|.upmany
 const QUOTES: &str = "\"|'|(`|$`|= `";
 
 /// How the resources of Terraform, its forks and Pulumi's YAML begin that start a project.
-const RESOURCES: &str = "resource \"docker_compose\"|resource \"dockercompose_|\"docker_compose\": {|\
+const RESOURCES: &str = "resource \"docker_compose\"|resource \"dockercompose_|resource \"portainer_stack\"|\"docker_compose\": {|\
     type: docker:Compose|type: docker:index:Compose|type: docker:index/compose:";
 
 /// Whether this is the source of a program, and no script for a shell.
@@ -38,15 +38,15 @@ pub(super) fn is_program(path: &Utf8Path, text: &str) -> bool {
         || words.any(|word| among("bun deno node perl php python ruby zx", word))
 }
 
-/// The line in which a program starts Compose, and the names of the Compose files that it mentions. Tests do not count.
-pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)> {
+/// The first line in which a program starts Compose, and the first in which it stops containers. Tests do not count.
+pub(super) fn start_and_stop(path: &Utf8Path, text: &str) -> [Option<usize>; 2] {
     let stem = path.file_stem().unwrap_or_default();
     if ["Test", "Tests", "conftest", ".spec", "_spec"].iter().any(|end| stem.ends_with(end)) {
-        return None;
+        return [None; 2];
     }
     let lower = text.to_ascii_lowercase();
     if !has(&lower, "docker|podman|testcontainers") {
-        return None;
+        return [None; 2];
     }
     let is_comment = |line: &str| ["#", "//", "/*", "* "].iter().any(|sign| line.starts_with(sign));
     let lines = (1..).zip(lower.lines().map(str::trim));
@@ -69,17 +69,22 @@ pub(super) fn start(path: &Utf8Path, text: &str) -> Option<(usize, Vec<String>)>
         let has_up = after.split([' ', '"', '\'', '`']).any(|word| word == "up");
         is_library || (is_command && has_up) || (calls && has(line, UP))
     };
-    let (number, _) = code.iter().find(|(_, line)| starts(line))?;
-    Some((*number, mentioned(text)))
+    let stops = |line: &str| {
+        let mut after = line.split([' ', '"', '\'', '`', ',', '.', '(']).skip_while(|word| !word.ends_with("compose"));
+        (launches || calls) && after.any(|word| among("kill pause stop", word))
+    };
+    [&starts as &dyn Fn(&str) -> bool, &stops]
+        .map(|is| code.iter().find(|(_, line)| is(line)).map(|(number, _)| *number))
 }
 
-/// The same as [`start`] for a resource.
-pub(super) fn resource(text: &str) -> Option<(usize, Vec<String>)> {
+/// The line of the first resource that starts a project.
+pub(super) fn resource(text: &str) -> Option<usize> {
     let at = text.lines().position(|line| RESOURCES.split('|').any(|head| line.trim_start().starts_with(head)))?;
-    Some((at + 1, mentioned(text)))
+    Some(at + 1)
 }
 
-fn mentioned(text: &str) -> Vec<String> {
+/// The names of the Compose files in a text.
+pub(super) fn mentioned(text: &str) -> Vec<String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c));
     let is_file = |word: &&str| {
         word.contains("compose") && Utf8Path::new(word).extension().is_some_and(|end| among("yaml yml", end))

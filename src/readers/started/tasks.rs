@@ -3,7 +3,8 @@
 use camino::Utf8Path;
 use rustc_hash::FxHashMap;
 
-use super::commands::{BETWEEN_WORDS, Command, Commands, Verb, expanded};
+use super::commands::{Command, Commands, Verb};
+use super::lines::{BETWEEN_WORDS, expanded};
 use crate::readers::among;
 
 const MODULES: &str = "docker_compose docker_compose_v2 docker_service";

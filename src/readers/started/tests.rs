@@ -204,13 +204,13 @@ fn a_deployment_to_production_outweighs_a_word_in_a_longer_name() {
 }
 
 #[test]
-fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
+fn a_project_is_amended_if_a_command_starts_it_otherwise_than_it_is_written() {
     let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n    depends_on: [db]\n");
     for (arguments, expected) in [
         ("up -d", ""),
         ("up -d web", ""),
         ("up to start the db", ""),
-        ("up -d db; docker compose up -d", ""),
+        ("up -d db; docker compose up -d", "starts only some services: "),
         ("up -d >/dev/null db", "starts only some services: web"),
         ("up -d > up.log 2>&1 </dev/null db", "starts only some services: web"),
         ("up -d &>up.log; ping db", ""),
@@ -225,7 +225,7 @@ fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
         ("up --scale web=$N", "scales a service: web"),
         ("up -d\ndocker compose scale web=0", "scales a service: "),
         ("up -d\nssh vm docker compose up --scale web=0", "scales a service: "),
-        ("up --scale web=0\ndocker compose up -d", ""),
+        ("up --scale web=0\ndocker compose up -d", "scales a service: "),
         ("scale web=4", "scales a service: "),
         ("run -d db", "starts only some services: web"),
         ("run --rm -e KEY=$KEY db ping web", "starts only some services: web"),
@@ -233,13 +233,14 @@ fn a_project_is_amended_unless_a_command_starts_it_as_it_is_written() {
         ("run web", "starts a one-off container: "),
         ("run --rm \"$1\"", "has an argument that hacc cannot expand: "),
         ("run db; docker compose up -d", ""),
+        ("run -d db; docker compose up -d", "starts only some services: "),
         ("create; docker compose start db", "starts only some services: web"),
         ("up --no-start; docker compose start db", "starts only some services: web"),
         ("create db; docker compose start", "starts only some services: web"),
         ("create db; docker compose start --wait", "starts only some services: web"),
         ("up --no-start db", "starts only some services: web"),
         ("up --no-start", "only creates containers: "),
-        ("up --no-start db; docker compose up -d", ""),
+        ("up --no-start db; docker compose up -d", "starts only some services: "),
         ("create; docker compose start db; docker compose start", ""),
         ("stop db; docker compose start db", ""),
         ("up -d \"$@\"", "has an argument that hacc cannot expand: "),
@@ -266,7 +267,8 @@ const UNFOLLOWED: &str = "may start services in a way that hacc cannot read";
 fn amended(files: &[(&str, &str)]) -> (String, bool) {
     let read = repository(files, &[]);
     let project = &read.folder.projects[0];
-    (project.amendment.as_ref().map_or_default(|amendment| amendment.effect.to_string()), project.is_started())
+    let amendment = project.amendment_or_stop();
+    (amendment.map_or_default(|amendment| amendment.effect.to_string()), project.is_started())
 }
 
 #[test]
@@ -294,7 +296,7 @@ fn a_start_from_a_program_is_not_followed() {
         let expected = if starts { UNFOLLOWED } else { "" };
         assert_eq!(amended(&[("compose.yaml", WHOLE), (path, text)]), (expected.to_owned(), !starts), "{text}");
         let with_script = [("compose.yaml", WHOLE), (path, text), ("up.sh", "docker compose up -d")];
-        assert_eq!(amended(&with_script), (String::new(), true), "{text}");
+        assert_eq!(amended(&with_script), (expected.to_owned(), true), "{text}");
     }
 }
 
@@ -305,7 +307,6 @@ fn a_start_in_an_unknown_folder_can_be_for_the_projects_near_it() {
         ("bin/up.sh", "cd \"$1\"\ndocker compose up -d db", UNFOLLOWED),
         ("bin/up.sh", "docker compose -f \"$1\" up -d", UNFOLLOWED),
         ("bin/up.sh", "cd \"$1\"\ndocker compose up -d", ""),
-        ("bin/up.sh", "cd \"$1\"\ndocker compose up -d db\ndocker compose up -d", ""),
         ("bin/up.sh", "docker compose -f /srv/other.yml up -d db", ""),
         ("tasks.yml", "- docker_compose:\n    project_src: '{{ home }}'\n    services: [db]\n", UNFOLLOWED),
     ] {
@@ -314,6 +315,8 @@ fn a_start_in_an_unknown_folder_can_be_for_the_projects_near_it() {
         // Among several projects, it shows nothing about the start of one.
         assert!(amended(&[("shop/compose.yaml", &compose), ("wiki/compose.yaml", &compose), (path, text)]).1, "{text}");
     }
+    let both = ("bin/up.sh", "cd \"$1\"\ndocker compose up -d db\ndocker compose up -d");
+    assert_eq!(amended(&[("shop/compose.yaml", &compose), both]), (UNFOLLOWED.to_owned(), true));
     let own = [("shop/compose.yaml", WHOLE), ("wiki/compose.yaml", OTHER), ("wiki/up.py", "run('docker compose up')")];
     assert_eq!(amended(&own), (String::new(), true));
 }
@@ -331,6 +334,10 @@ fn a_start_with_other_files_or_values_is_not_followed() {
         ("export OTHER=1\ndocker compose up", ""),
         ("set -a\n. ./site.env\ndocker compose up", value),
         ("set -a\n. ./.env\ndocker compose up", ""),
+        (". ./.env && source site.sh\ndocker compose up", value),
+        ("export $(cat site.env)\ndocker compose up", value),
+        ("source small/.env\ndocker compose up", value),
+        ("export $(cat .env)\ndocker compose up", ""),
         ("docker compose --env-file /etc/shop.env up", value),
         ("echo COUNT=1 >.env\ndocker compose up", value),
         ("cp .env.example .env\ndocker compose up", ""),
@@ -349,21 +356,48 @@ fn a_start_with_other_files_or_values_is_not_followed() {
 #[test]
 fn a_script_that_replaces_a_mounted_file_is_not_followed() {
     let compose = "services:\n  lb:\n    image: haproxy:3.2\n    volumes: ['./haproxy.cfg:/etc/haproxy.cfg']\n";
-    for (target, is_amended) in [("haproxy.cfg", true), ("notes.txt", false)] {
-        let script = format!("cp \"$1\" {target}\ndocker compose up");
-        let files = [("compose.yaml", compose), ("haproxy.cfg", "listen web\n bind :80\n"), ("up.sh", script.as_str())];
-        assert_eq!(!amended(&files).0.is_empty(), is_amended, "{target}");
+    for (command, is_amended) in [
+        ("cp \"$1\" haproxy.cfg", true),
+        ("cp small.txt haproxy.cfg 2>/dev/null # for now", true),
+        ("cp small/haproxy.cfg .", true),
+        ("cp small/haproxy.cfg ./haproxy.cfg", true),
+        ("render >>haproxy.cfg", true),
+        ("docker update --restart=no shop-lb-1", true),
+        ("cp \"$1\" notes.txt", false),
+        ("cp haproxy.cfg backup/", false),
+        ("cp haproxy.cfg haproxy.cfg.bak", false),
+    ] {
+        let own = [("compose.yaml", compose), ("haproxy.cfg", "listen web\n bind :80\n")];
+        let script = format!("{command}\ndocker compose up");
+        for scripts in [&[("up.sh", script.as_str())][..], &[("up.sh", "docker compose up"), ("before.sh", command)]] {
+            assert_eq!(!amended(&[&own[..], scripts].concat()).0.is_empty(), is_amended, "{scripts:?}");
+        }
     }
 }
 
 #[test]
-fn a_whole_start_in_another_role_completes_no_partial_one() {
+fn a_script_passes_its_variables_to_those_that_it_runs() {
+    let value = "can set a variable of the Compose files";
+    assert_effects(&[
+        ("Makefile", "small:\n\tCOUNT=1 ./up.sh\n", value),
+        (".github/workflows/deploy.yml", "env:\n  COUNT: 1\nsteps:\n  - run: make up\n", value),
+        ("web", "#!/bin/sh\nexport COUNT=1; make up\n", value),
+        ("backup.sh", "COUNT=1\nhead -n $COUNT list\n", ""),
+        ("up.sh", "source .venv/bin/activate\neval $(ssh-agent -s)\nDC up -d\n", ""),
+    ]);
+}
+
+#[test]
+fn only_a_whole_start_in_the_same_role_shows_that_all_services_are_used() {
     let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
     let whole = "- docker_compose:\n    project_src: '{{ home }}'\n";
     let part = format!("{whole}    services: [db]\n");
     for (path, is_whole) in [("shop/tasks/main.yml", true), ("wiki/tasks/main.yml", false)] {
-        let said = amended(&[("shop/compose.yaml", &compose), ("shop/handlers/main.yml", &part), (path, whole)]).0;
-        assert_eq!(said.is_empty(), is_whole, "{path}: {said}");
+        let read =
+            repository(&[("shop/compose.yaml", &compose), ("shop/handlers/main.yml", &part), (path, whole)], &[]);
+        let project = &read.folder.projects[0];
+        assert!(project.amendment.is_some(), "{path}");
+        assert_eq!(project.leaves_out("web"), !is_whole, "{path}");
     }
 }
 
@@ -388,7 +422,7 @@ fn a_start_is_found_however_compose_is_called() {
     let task =
         |rest: &str| format!("- community.docker.docker_compose_v2:\n    project_src: '{{{{ home }}}}'\n    {rest}\n");
     for (path, text, expected) in [
-        ("up.sh", "dc() { docker compose \"$@\"; }\ndc build\nif dc up -d; then ls; fi", ""),
+        ("up.sh", "dc() { docker compose \"$@\"; }\ndc build\nif dc up -d; then ls; fi", unknown),
         ("up.sh", "function c() {\n docker compose -f compose.yaml \"$@\"\n}\nc up db", some),
         ("up.sh", "start() {\n docker compose up $SERVICES\n}\nstart", unknown),
         ("up.sh", "alias c='docker compose'\nc up db", some),
@@ -400,7 +434,12 @@ fn a_start_is_found_however_compose_is_called() {
         ("up.sh", "render | docker compose -f - up", unknown),
         ("up.sh", "apt-get install docker-compose $MORE\necho \"docker compose $VERSION\"", ""),
         ("Makefile", "DC := $(shell which docker-compose)\nup:\n\t@$(DC) up db\n", some),
-        ("Makefile", "ARGS ?=\nup:\n\tdocker compose up $(ARGS)\n", ""),
+        ("Makefile", "ARGS ?=\nup:\n\tdocker compose up $(ARGS)\n", unknown),
+        ("up.sh", "S=db\n[ -f all ] || exit\nS='db web'\ndocker compose up $S", unknown),
+        ("up.sh", "docker compose up -d ${1:-}", unknown),
+        ("up.ps1", "docker compose up -d @names", unknown),
+        ("Taskfile.yml", "vars:\n  TOOL: docker compose\ntasks:\n  up: '{{.TOOL}} up db'\n", some),
+        ("composer.json", r#"{"scripts": {"up": "docker compose up db"}}"#, some),
         ("README.md", "Run docker compose up db.", some),
         ("tasks.yml", "- name: Up\n  docker_compose:\n    services:\n    - db\n    project_src: /srv/shop\n", some),
         ("tasks.yml", task("services: [db]").as_str(), some),
@@ -418,7 +457,7 @@ fn a_start_is_found_however_compose_is_called() {
         ("tasks.yml", task("pull: always\n  with_items: [a]").as_str(), UNFOLLOWED),
         ("tasks.yml", task("pull: always\n- ping:\n  when: is_first").as_str(), ""),
         ("tasks.yml", task("services: [grafana]\n  when: is_first").as_str(), ""),
-        ("tasks.yml", [task("pull: always"), task("pull: never\n  when: is_new")].concat().as_str(), ""),
+        ("tasks.yml", [task("pull: always"), task("pull: never\n  when: is_new")].concat().as_str(), UNFOLLOWED),
         ("tasks.yml", [task("pull: always"), task("scale:\n      web: 0")].concat().as_str(), UNFOLLOWED),
         ("tasks.yml", "- when: a\n  block:\n    - docker_compose:\n        project_src: .\n", UNFOLLOWED),
         ("tasks.yml", "- docker_compose: project_src=. services=db\n", UNFOLLOWED),
@@ -428,7 +467,7 @@ fn a_start_is_found_however_compose_is_called() {
         ("up.sh", "docker compose --project-directory /srv -f compose.yaml up", unknown),
         ("up.sh", "docker compose --project-directory . -f compose.yaml up", ""),
         ("shop@.service", "ExecStart=/usr/bin/docker compose up %i", unknown),
-        ("tasks.yml", [task("services: [db]"), task("state: present")].concat().as_str(), ""),
+        ("tasks.yml", [task("services: [db]"), task("state: present")].concat().as_str(), UNFOLLOWED),
     ] {
         let read = repository(&[("compose.yaml", &compose), (path, text)], &[]);
         let said = read.folder.projects[0].amendment.as_ref().map_or_default(|amendment| amendment.effect.to_string());
@@ -462,6 +501,11 @@ fn other_tools_start_a_project_too() {
         ("index.ts", "import * as docker from '@pulumi/docker';\nnew docker.Compose('shop', {});", UNFOLLOWED),
         (".envrc", "export COUNT=1", value),
         (".envrc", "dotenv .env.site", value),
+        (".envrc", "source site.sh", value),
+        ("mise.toml", "[env]\nCOUNT = \"1\"\n", value),
+        ("Taskfile.yml", "dotenv:\n  - site.env\ntasks:\n  up: DC up -d\n", value),
+        ("Makefile", "include site.env\nup:\n\tDC up -d\n", value),
+        ("Makefile", "-include .env\nup:\n\tDC up -d\n", ""),
         (".envrc", "dotenv .env\nexport OTHER=1 COMPOSE_PROFILES=tools", ""),
         (".envrc", "export COMPOSE_FILE=compose.yaml", ""),
         (".envrc", "export COMPOSE_FILE=compose.yaml:$HOME/site.yaml", "starts another set of Compose files"),
@@ -473,32 +517,86 @@ fn other_tools_start_a_project_too() {
 }
 
 #[test]
-fn a_recipe_that_stops_a_service_after_up_has_to_start_it_again() {
-    let stops = "stops a service after its start";
+fn a_stop_counts_in_every_task_runner() {
+    let stops = "stops a service";
     assert_effects(&[
         ("Makefile", "up:\n\tDC up -d\n\tDC stop db\nlogs:\n\tDC logs\n", stops),
         ("Makefile", "up:\n\tDC up -d && DC pause $(NAME)\n", stops),
         ("Makefile", "up:\n\tDC up -d\n\t-docker rm -f shop-db-1\n", stops),
-        ("Makefile", "up:\n\tDC up -d\n\tDC kill db\n\tDC start db\n", ""),
-        ("Makefile", "up:\n\tDC rm -sf db; DC up -d\n\tDC kill -s HUP db\n\tdocker rm builder\n", ""),
-        ("Makefile", "up:\n\tDC up -d\n\t@echo 'Try: DC stop db'\nstop:\n\tDC stop db\ndown:\n\tDC down\n", ""),
+        ("Makefile", "few:\n\tDC stop db\nup:\n\tDC up -d\n\t$(MAKE) few\n", stops),
+        ("Taskfile.yml", "tasks:\n  up:\n    cmds:\n      - DC up -d\n      - DC stop db\n", stops),
+        ("package.json", "{\"scripts\": {\n\"up\": \"DC up -d\",\n\"postup\": \"DC kill db\"}}", stops),
+        (".github/workflows/deploy.yml", "- run: make up\n- run: docker stop shop-db-1\n", stops),
+        ("ops/site.yml", "- shell: docker ps -q | xargs docker stop\n", stops),
+        (".gitlab-ci.yml", "services: [docker:dind]\ndeploy:\n  script:\n    - DC stop db\n", stops),
+        (".github/scripts/deploy.sh", "DC stop db\n", stops),
+        ("Taskfile.yml", "version: 3\ntasks:\n  few:\n    cmds:\n      - '{{.TOOL}} stop db'\n", stops),
+        ("Makefile", "few:\n\t$(TOOL) exec db rabbitmqctl stop_app\n", stops),
+        ("site.yml", "- docker_container:\n    name: shop-db-1\n    state: stopped\n", stops),
+        ("few.bat", "docker-compose.exe stop %1\r\n", stops),
+        ("Makefile", "help:\n\t@echo Try DC stop db\n", ""),
+        ("NOTES", "Try DC stop db\n", ""),
+        ("ops/up.ps1", "DC up -d\r\nDC stop db\r\n", stops),
+        ("Makefile", "up:\n\tDC up -d\n\tDC kill -s HUP db\n\tdocker rm builder\ndown:\n\tDC down -v\n", ""),
+        ("Makefile", "s ?=\nfew:\n\tDC stop $(s)\n", stops),
+        ("few.sh", "DC down \"$1\"", stops),
+        ("few.sh", "DC stop d{a,b}", stops),
+        ("few.sh", "docker \"$1\" shop-db-1", stops),
+        ("few.py", "subprocess.run(['docker', 'compose', 'stop', name])", stops),
+        (".github/workflows/test.yml", "- run: DC stop db\n", ""),
+        ("README.md", "Run `DC up -d`, and try `DC stop db`.", ""),
     ]);
+    let other = [("shop/compose.yaml", WHOLE), ("wiki/compose.yaml", WHOLE), ("wiki/Makefile", "a:\n\tdocker stop db")];
+    assert_eq!(amended(&other).0, "");
+    assert_eq!(amended(&[other[0], other[1], ("wiki/Makefile", "a:\n\tdocker stop shop-db-1")]).0, stops);
+    assert_eq!(amended(&[other[0], ("wiki/compose.yaml", OTHER), other[2]]).0, stops);
+    let included = [("compose.yaml", "include: [db.yaml]\n"), ("db.yaml", WHOLE), ("a.sh", "docker compose stop db")];
+    assert_eq!(amended(&included).0, stops);
 }
 
 #[test]
-fn a_whole_start_in_a_message_or_another_branch_completes_no_partial_one() {
-    let some = "starts only some services";
-    assert_effects(&[
-        ("up.sh", "DC up -d db\necho 'For all: DC up -d'", some),
-        ("up.sh", "DC up -d db\nprintf \"Next: ls && DC up -d\"", some),
-        ("up.sh", "cat <<EOF\nDC up -d\nEOF\nDC up -d db", some),
-        ("up.sh", "cat <<EOF\nHello\nEOF\nDC up -d db\necho 'ok' && DC up -d", ""),
-        ("up.sh", "echo 'Run DC up -d'", ""),
-        ("up.sh", "if small; then DC up -d db; else DC up -d; fi", some),
-        ("up.sh", "case $1 in\n all) DC up -d ;;\n db) DC up -d db ;;\nesac", some),
-        ("up.sh", "if new; then DC up -d db; fi\nDC up -d", ""),
-        ("up.sh", "case $1 in\n up) DC up -d db; DC up -d ;;\n *) DC \"$@\" ;;\nesac", ""),
-    ]);
+fn no_whole_start_undoes_a_partial_one_of_a_script() {
+    let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
+    for (path, whole) in [
+        ("up.sh", "log \"DC up -d\""),
+        ("up.sh", "cat <<EOF\nDC up -d\nEOF"),
+        ("up.sh", "if all; then DC up -d; fi"),
+        ("all.sh", "DC up -d"),
+        ("Makefile", "all:\n\tDC up -d\n"),
+        ("README.md", "DC up -d"),
+    ] {
+        let whole = whole.replace("DC", "docker compose");
+        let script = format!("docker compose up -d db\n{}", if path == "up.sh" { whole.as_str() } else { "" });
+        let mut files = vec![("compose.yaml", compose.as_str()), ("up.sh", script.as_str())];
+        files.extend((path != "up.sh").then_some((path, whole.as_str())));
+        assert_eq!(amended(&files), ("starts only some services".to_owned(), true), "{whole}");
+        // A list of the files does not say which services run.
+        assert!(repository(&files, &["compose.yaml"]).folder.projects[0].amendment.is_some(), "{whole}");
+        files.push(("hacc.kdl", "exclude \"up.sh\""));
+        assert_eq!(amended(&files).0, "", "{whole}");
+    }
+    assert_effects(&[("README.md", "Run `DC up -d`, and after a failure `DC up -d db`.", "")]);
+}
+
+#[test]
+fn a_start_with_an_overlay_for_development_is_another_deployment() {
+    for (overlay, expected) in [("dev", ""), ("small", "starts another set of Compose files")] {
+        let path = format!("compose.{overlay}.yaml");
+        let script = format!("docker compose -f compose.yaml up\ndocker compose -f compose.yaml -f {path} up");
+        let read = repository(&[("compose.yaml", WHOLE), (&path, PART), ("up.sh", &script)], &[]);
+        let project = read.folder.projects.iter().find(|project| project.is_default).unwrap();
+        assert_eq!(project.amendment.as_ref().map_or_default(|one| one.effect.to_string()), expected);
+    }
+}
+
+#[test]
+fn an_excluded_workflow_starts_nothing() {
+    let workflow = (".github/workflows/deploy.yml", "- run: docker compose up --scale db=2\n");
+    assert_eq!(amended(&[("compose.yaml", WHOLE), workflow]).0, "scales a service");
+    for path in [".github", workflow.0] {
+        assert_eq!(amended(&[("compose.yaml", WHOLE), workflow, ("hacc.kdl", &format!("exclude {path:?}"))]).0, "");
+    }
+    assert_eq!(amended(&[("compose.yaml", WHOLE), (".github/e2e/up.sh", workflow.1)]).0, "");
 }
 
 #[test]

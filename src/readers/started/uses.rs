@@ -7,9 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::MAX_COMPARED;
 use super::commands::{Command, Commands, Verb};
-use crate::readers::compose;
 use crate::readers::folder::{File, FileType};
 use crate::readers::names::{clean, glob_matcher};
+use crate::readers::{among, compose};
 
 /// A command whose files were found.
 #[derive(Clone)]
@@ -38,6 +38,12 @@ impl Use<'_> {
     pub fn may_start(&self) -> bool {
         let command = self.command;
         self.starts() || (!command.is_idle && command.verb == Verb::Use && command.has_more)
+    }
+
+    /// Whether it can leave containers behind.
+    pub fn may_leave_containers(&self) -> bool {
+        let is_detached = self.command.arguments.iter().any(|word| among("--detach -d -dit -itd", word));
+        self.may_start() || self.is("create") || (self.is("run") && is_detached)
     }
 
     /// Whether it is a `scale` or an `up --scale` that runs.
@@ -83,9 +89,8 @@ impl<'a> Uses<'a> {
         let compose = (0..files.len()).filter(|n| files[*n].kind == FileType::COMPOSE).collect();
         let mut uses = Self { files, compose, ..Self::default() };
         for (command, line) in &commands.all {
-            if command.amends || command.project_src.as_ref().is_none_or(|of| !commands.started_whole.contains(of)) {
-                uses.resolve(command, *line);
-            }
+            let is_beside_whole = command.project_src.as_ref().is_some_and(|of| commands.started_whole.contains(of));
+            uses.resolve(command, *line, is_beside_whole && !command.amends);
         }
         uses.deploys_unknown = commands.deploys && !uses.all.iter().any(|used| used.command.verb == Verb::Deploy);
         uses
@@ -139,15 +144,16 @@ impl<'a> Uses<'a> {
     }
 
     /// Notes a command that hacc cannot follow, if it can start containers. `found`: the files to which its folder leads.
-    fn add_loose(&mut self, command: &'a Command, line: usize, found: Option<Vec<usize>>) {
+    fn add_loose(&mut self, command: &'a Command, line: usize, found: Option<Vec<usize>>, is_beside_whole: bool) {
         let is_whole = command.files.len() <= 1;
         let used = Use { command, line, files: Vec::new(), is_whole, from: Utf8PathBuf::new() };
-        if !used.may_start() && !used.scales() {
+        if !used.may_leave_containers() && !used.scales() {
             return;
         }
         let own = command.source.parent().unwrap_or(Utf8Path::new(""));
         let meant = found.unwrap_or_else(|| self.near(own, command));
-        let is_sure = meant.iter().all(|n| self.files[*n].parent() == self.files[meant[0]].parent());
+        let is_sure =
+            !is_beside_whole && meant.iter().all(|n| self.files[*n].parent() == self.files[meant[0]].parent());
         for n in meant {
             let known = self.loose.entry(n).or_default();
             if known.len() < MAX_COMPARED {
@@ -157,7 +163,9 @@ impl<'a> Uses<'a> {
     }
 
     /// Finds the files of a command. A script often runs in a folder above its own.
-    fn resolve(&mut self, command: &'a Command, line: usize) {
+    ///
+    /// `is_beside_whole`: another task starts all of its project, so it shows nothing about what runs.
+    fn resolve(&mut self, command: &'a Command, line: usize, is_beside_whole: bool) {
         let own = command.source.parent().unwrap_or(Utf8Path::new(""));
         let entered = in_repository(&command.folder).flat_map(|to| own.ancestors().map(move |at| clean(&at.join(to))));
         let mut places = entered.chain(own.ancestors().map(Utf8Path::to_owned));
@@ -172,10 +180,10 @@ impl<'a> Uses<'a> {
             all.iter().flatten().any(is_meant).then_some((from, all))
         });
         let (from, all) = match found {
-            Some(found) if !command.is_opaque => found,
+            Some(found) if !command.is_opaque && !is_beside_whole => found,
             found => {
                 let entered = found.filter(|(from, _)| !own.starts_with(from));
-                return self.add_loose(command, line, entered.map(|(_, all)| all.concat()));
+                return self.add_loose(command, line, entered.map(|(_, all)| all.concat()), is_beside_whole);
             }
         };
         let choices = all.iter().map(Vec::len).max().unwrap_or_default();
