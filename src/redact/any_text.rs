@@ -104,7 +104,9 @@ fn has_unnamed_password(line: &str, is_code: bool) -> bool {
 fn has_listed_password(text: &str) -> bool {
     let is_between = |c: char| c.is_whitespace() || "\"':,".contains(c);
     text.match_indices("name").chain(text.match_indices("value")).any(|(at, _)| {
-        let mut words = text[at..text.floor_char_boundary(at + 512)].split(is_between).filter(|word| !word.is_empty());
+        let lines = text[at..text.floor_char_boundary(at + 512)].lines().filter_map(|line| line.split(" #").next());
+        let words = lines.filter(|line| !line.starts_with('#')).flat_map(|line| line.split(is_between));
+        let mut words = words.filter(|word| !word.is_empty());
         matches!(
             [(); 4].map(|()| words.next()),
             [Some("name"), Some(name), Some("value"), Some(value)] | [Some("value"), Some(value), Some("name"), Some(name)]

@@ -71,7 +71,10 @@ fn add<'e>(entry: &'e Entry, found: &mut Vec<KeyPassword<'e>>) {
         Data::Text(text) | Data::Plain(text)
             if written_out(text).is_some_and(|value| has_plain_password(&entry.key, value)) =>
         {
-            let places = passwords_in(text);
+            let mut places = passwords_in(text);
+            if super::had_private_key(text) {
+                places = text.match_indices(WITHHELD).map(|(at, _)| at..at + WITHHELD.len()).collect();
+            }
             if places.is_empty() || names_secret(&entry.key) || has_unnamed_secret(&entry.key, text) {
                 found.push(whole(entry));
             } else {

@@ -228,6 +228,7 @@ mod tests {
             ("a.py", "word = os.environ.get('DB_PASSWORD', 'tulip')", true),
             ("a.py", "word = os.environ.get('DB_PASSWORD', '')", false),
             ("a.py", "PW = os.getenv('DB_PASSWORD', default='tulip')", true),
+            ("a.yml", "- name: DB_PASSWORD # new\n  # for the shop\n  value: tulip", true),
             ("a.yml", "- value: tulip\n  name: DB_PASSWORD", true),
             ("a.yml", r#"password: "$7kq205xWHB3kt71wzc5pJ938xe""#, true),
             ("a.ini", "password = /7kq205xWHB3kt71wzc5pJ938xe/x+", true),

@@ -94,7 +94,7 @@ impl Amendment {
 
     /// What the commands for the files `own` change: first what all their starts do, and then what each one of a script does.
     ///
-    /// hacc does not know which lines of a script run. So a start of all services shows that they are used, but undoes no other start.
+    /// A start of all services shows that they are used. It completes another start only if it `is_sure` to run with it.
     /// `loose`: see [`Uses::loose`](super::uses::Uses::loose). `differs`: what a start of all services changes in their files.
     /// `is_trial`: whether a command has an overlay for development or tests.
     pub(super) fn all(
@@ -102,7 +102,7 @@ impl Amendment {
         own: &[usize],
         alone: &BTreeMap<usize, &Project>,
         differs: &dyn Fn(&Use<'_>) -> Option<Effect>,
-        is_trial: &dyn Fn(&Use<'_>) -> bool,
+        [is_trial, is_sure]: [&dyn Fn(&Use<'_>) -> bool; 2],
     ) -> Vec<Self> {
         let scalings: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.scales()).take(MAX_COMPARED).collect();
         let mut starts: Vec<&Use<'_>> = uses.iter().copied().filter(|used| used.may_start()).collect();
@@ -128,10 +128,18 @@ impl Amendment {
         } else {
             starts.into_iter().map(by).collect::<Option<_>>().and_then(Self::common)
         };
-        let scripted =
-            uses.iter().filter(|used| !used.command.is_manual && used.may_leave_containers() && !is_trial(used));
+        let scripted = uses.iter().copied().filter(|used| !used.command.is_manual && used.may_leave_containers());
+        let scripted: Vec<_> = scripted.filter(|used| !is_trial(used)).map(|used| (used, by(used))).collect();
+        let whole = scripted.iter().filter(|(used, one)| one.is_none() && used.is("up") && is_sure(used));
+        let whole: BTreeMap<_, _> = whole.map(|(used, _)| ((&used.command.source, &used.files), used.line)).collect();
+        // Galera's first member starts before the others.
+        let is_stage = |used: &Use<'_>, one: &Self| {
+            let line = whole.get(&(&used.command.source, &used.files));
+            matches!(one.effect, Effect::SomeServices) && used.is_detached() && line.is_some_and(|of| *of != used.line)
+        };
+        let scripted = scripted.iter().filter_map(|(used, one)| one.clone().filter(|one| !is_stage(used, one)));
         let loose = loose.iter().filter(|(used, _)| !used.command.is_manual);
-        let each = scripted.filter_map(|used| by(used)).chain(loose.filter_map(|of| by_loose(of)));
+        let each = scripted.chain(loose.filter_map(|of| by_loose(of)));
         common.into_iter().chain(each.map(|one| Self::at(&one.source, one.line, one.effect))).collect()
     }
 

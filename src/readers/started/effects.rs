@@ -10,7 +10,7 @@ use super::changes::{Changes, EXPORTERS};
 use super::uses::{Use, Uses};
 use super::{Amendment, Commands, Purpose, names};
 use crate::readers::compose::Project;
-use crate::readers::folder::Folder;
+use crate::readers::folder::{Folder, Tree};
 
 pub(super) struct Effects<'a> {
     folder: &'a Folder,
@@ -83,7 +83,8 @@ impl<'a> Effects<'a> {
             }
             changed(self.changes.get(&start.command.source)?, true, start.command.files.is_empty())
         };
-        let mut found = Amendment::all((&uses, &loose), own, self.alone, &differs, &is_trial);
+        let mut found =
+            Amendment::all((&uses, &loose), own, self.alone, &differs, [&is_trial, &|used| self.is_sure(used)]);
         // The scripts of containers are followed with their start.
         let mounted = self.mounted(own);
         let mut runners = self.near(all, own, purpose).into_iter().filter(|(_, changes)| changes.is_runner);
@@ -115,6 +116,30 @@ impl<'a> Effects<'a> {
             Some((name.to_owned(), Amendment::at(source, line, Effect::Stops)))
         });
         each.collect()
+    }
+
+    /// Whether an `up` runs whenever its shell script succeeds.
+    fn is_sure(&self, used: &Use<'_>) -> bool {
+        let Some(file) = self.folder.number(&used.command.source).map(|n| &self.folder.files[n]) else { return false };
+        let Tree::Shell(script) = &file.tree else { return false };
+        let end_of = |lines: usize| file.text.split_inclusive('\n').take(lines).map(str::len).sum::<usize>();
+        let line = end_of(used.line - 1)..=end_of(used.line);
+        let mut is_found = false;
+        for command in script.commands() {
+            let end = command.span().end.saturating_sub(file.span.start) as usize;
+            let leaves = command.runs("exit").is_some_and(|exit| !exit.args.first().is_some_and(|code| code.is("1")));
+            if end <= *line.end() && (leaves || command.words().next().is_some_and(|first| first.is("exec"))) {
+                return false;
+            }
+            if line.contains(&end) && command.words().any(|word| word.is("up")) {
+                let is_docker = command.invocations().iter().any(|of| of.program.starts_with("docker"));
+                if command.is_conditional() || !is_docker {
+                    return false;
+                }
+                is_found = true;
+            }
+        }
+        is_found
     }
 
     /// The commands of tests do not count for a project that serves users.

@@ -210,7 +210,8 @@ fn a_project_is_amended_if_a_command_starts_it_otherwise_than_it_is_written() {
         ("up -d", ""),
         ("up -d web", ""),
         ("up to start the db", ""),
-        ("up -d db; docker compose up -d", "starts only some services: "),
+        ("up -d db\nwait_for db || exit 1\nsudo docker compose up -d", ""),
+        ("up -d db; log 'docker compose up -d'", "starts only some services: "),
         ("up -d >/dev/null db", "starts only some services: web"),
         ("up -d > up.log 2>&1 </dev/null db", "starts only some services: web"),
         ("up -d &>up.log; ping db", ""),
@@ -555,12 +556,16 @@ fn a_stop_counts_in_every_task_runner() {
 }
 
 #[test]
-fn no_whole_start_undoes_a_partial_one_of_a_script() {
+fn a_whole_start_that_may_not_run_completes_no_partial_one() {
     let compose = format!("{WHOLE}  web:\n    image: shop/web:1\n");
     for (path, whole) in [
         ("up.sh", "log \"DC up -d\""),
         ("up.sh", "cat <<EOF\nDC up -d\nEOF"),
-        ("up.sh", "if all; then DC up -d; fi"),
+        ("up.sh", "log DC up -d"),
+        ("up.sh", "if all; then\nDC up -d\nfi"),
+        ("up.sh", "[ -f all ] && DC up -d"),
+        ("up.sh", "all() {\nDC up -d\n}"),
+        ("up.sh", "[ -f all ] || exit\nDC up -d"),
         ("all.sh", "DC up -d"),
         ("Makefile", "all:\n\tDC up -d\n"),
         ("README.md", "DC up -d"),

@@ -42,8 +42,11 @@ impl Use<'_> {
 
     /// Whether it can leave containers behind.
     pub fn may_leave_containers(&self) -> bool {
-        let is_detached = self.command.arguments.iter().any(|word| among("--detach -d -dit -itd", word));
-        self.may_start() || self.is("create") || (self.is("run") && is_detached)
+        self.may_start() || self.is("create") || (self.is("run") && self.is_detached())
+    }
+
+    pub fn is_detached(&self) -> bool {
+        self.command.arguments.iter().any(|word| among("--detach --wait -d -dit -itd", word))
     }
 
     /// Whether it is a `scale` or an `up --scale` that runs.
