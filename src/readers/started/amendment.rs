@@ -131,10 +131,11 @@ impl Amendment {
         let scripted = uses.iter().copied().filter(|used| !used.command.is_manual && used.may_leave_containers());
         let scripted: Vec<_> = scripted.filter(|used| !is_trial(used)).map(|used| (used, by(used))).collect();
         let whole = scripted.iter().filter(|(used, one)| one.is_none() && used.is("up") && is_sure(used));
-        let whole: BTreeMap<_, _> = whole.map(|(used, _)| ((&used.command.source, &used.files), used.line)).collect();
+        let whole: BTreeMap<_, _> =
+            whole.map(|(used, _)| ((&used.command.source, &used.command.folder, &used.files), used.line)).collect();
         // Galera's first member starts before the others.
         let is_stage = |used: &Use<'_>, one: &Self| {
-            let line = whole.get(&(&used.command.source, &used.files));
+            let line = whole.get(&(&used.command.source, &used.command.folder, &used.files));
             matches!(one.effect, Effect::SomeServices) && used.is_detached() && line.is_some_and(|of| *of != used.line)
         };
         let scripted = scripted.iter().filter_map(|(used, one)| one.clone().filter(|one| !is_stage(used, one)));

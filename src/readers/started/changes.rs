@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camino::Utf8Path;
+use memchr::memmem;
 
 use super::lines::{BETWEEN_WORDS, is_in_name};
 use crate::readers::among;
@@ -43,13 +44,15 @@ pub(super) struct Changes {
 
 /// Whether a text is a script, the file of a task runner, or a job of CI.
 pub(super) fn is_runner(path: &Utf8Path, text: &str) -> bool {
+    /// Before the commands of CI services and of Task. Translations are large, and have other keys.
+    const KEYS: [&str; 7] = [" bash:", " commands:", " run:", " script:", "_script:", "\nscript:", "\ntasks:"];
     let name = path.file_name().unwrap_or_default().to_ascii_lowercase();
     let has_ending = |list: &str| path.extension().is_some_and(|end| among(list, end));
     text.starts_with("#!")
         || EXPORTERS.contains(&name.as_str())
         || among("composer.json deno.json gnumakefile jenkinsfile justfile makefile package.json", &name)
         || has_ending("bash bat cmd mk ps1 service sh")
-        || (has_ending("yaml yml") && ["script:", "steps:", "\ntasks:"].iter().any(|key| text.contains(key)))
+        || (has_ending("yaml yml") && KEYS.iter().any(|key| memmem::find(text.as_bytes(), key.as_bytes()).is_some()))
 }
 
 impl Changes {

@@ -171,11 +171,13 @@ impl Commands {
             if is_make || line.starts_with("```") || line.starts_with("- ") {
                 context.folder.clear();
             }
-            if line.len() > LONGEST {
-                continue;
-            }
-            // In a manual, stars are emphasis. Jinja, Just and Task write a variable as `{{NAME}}`.
-            let line = if is_manual { line.replace('*', " ") } else { line.to_owned() };
+            let line = match line.find("docker") {
+                _ if line.len() <= LONGEST => line.to_owned(),
+                Some(at) if changes.is_runner => format!("{} *", &line[at..line.floor_char_boundary(at + LONGEST)]),
+                _ => continue,
+            };
+            // In a manual, stars are emphasis, and `<name>` is unknown. Jinja, Just and Task write a variable as `{{NAME}}`.
+            let line = if is_manual { line.replace('*', " ").replace(" <", " * <") } else { line };
             let line = line.replace("{{ [", "[").replace("${{", "{{").replace("{{", "${");
             // A caller or another branch can give the services of a command other values.
             for verb in [" up ", " stop ", " kill ", " pause ", " down "].into_iter().filter(|_| !explains) {

@@ -11,6 +11,7 @@ use super::uses::{Use, Uses};
 use super::{Amendment, Commands, Purpose, names};
 use crate::readers::compose::Project;
 use crate::readers::folder::{Folder, Tree};
+use crate::readers::shell::Word;
 
 pub(super) struct Effects<'a> {
     folder: &'a Folder,
@@ -118,7 +119,7 @@ impl<'a> Effects<'a> {
         each.collect()
     }
 
-    /// Whether an `up` runs whenever its shell script succeeds.
+    /// Whether an `up` starts this very project whenever its shell script succeeds.
     fn is_sure(&self, used: &Use<'_>) -> bool {
         let Some(file) = self.folder.number(&used.command.source).map(|n| &self.folder.files[n]) else { return false };
         let Tree::Shell(script) = &file.tree else { return false };
@@ -133,7 +134,10 @@ impl<'a> Effects<'a> {
             }
             if line.contains(&end) && command.words().any(|word| word.is("up")) {
                 let is_docker = command.invocations().iter().any(|of| of.program.starts_with("docker"));
-                if command.is_conditional() || !is_docker {
+                let is_option = |word: Word<'_>| {
+                    ["--context", "--dry-run", "--project-name", "-H", "-p"].iter().any(|of| word.raw().starts_with(of))
+                };
+                if command.is_conditional() || !is_docker || command.words().any(is_option) {
                     return false;
                 }
                 is_found = true;
