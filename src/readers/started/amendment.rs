@@ -128,7 +128,9 @@ impl Amendment {
         } else {
             starts.into_iter().map(by).collect::<Option<_>>().and_then(Self::common)
         };
-        let scripted = uses.iter().copied().filter(|used| !used.command.is_manual && used.may_leave_containers());
+        let of_scripts: Vec<&Use<'_>> = uses.iter().copied().filter(|used| !used.command.is_manual).collect();
+        let picked = without_up(&of_scripts, own).into_iter().filter(|used| used.is("start"));
+        let scripted = of_scripts.iter().copied().filter(|used| used.may_leave_containers()).chain(picked);
         let scripted: Vec<_> = scripted.filter(|used| !is_trial(used)).map(|used| (used, by(used))).collect();
         let whole = scripted.iter().filter(|(used, one)| one.is_none() && used.is("up") && is_sure(used));
         let whole: BTreeMap<_, _> =

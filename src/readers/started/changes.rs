@@ -36,6 +36,8 @@ pub(super) struct Changes {
     pub is_runner: bool,
     /// Whether it runs another script or a task runner, which gets its variables.
     pub has_call: bool,
+    /// The paths of the shell scripts that it runs, other than tests.
+    pub scripts: BTreeSet<String>,
     /// Whether it has stopped all services so far.
     has_ended: bool,
     /// Whether it stops brokers, and starts none.
@@ -87,6 +89,8 @@ impl Changes {
         self.files.extend(parts().flat_map(written_by).flatten().map(str::to_owned));
         self.has_update |=
             ["container update", "docker update", "network disconnect"].iter().any(|of| line.contains(of));
+        let scripts = parts().filter_map(script_of).filter(|path| !path.contains("test") && !path.contains("e2e"));
+        self.scripts.extend(scripts.map(str::to_owned));
         self.has_call |= written.contains("$(MAKE)")
             || line.split(BETWEEN_WORDS).any(|word| {
                 word.starts_with("./") || word.contains(".sh") || among("just make mise npm pnpm task yarn", word)
@@ -149,6 +153,19 @@ fn loads_variables(command: &str) -> bool {
     let Some(first) = words.next().filter(|first| among(LOADERS, first)) else { return false };
     // The list of Task can be in the next lines.
     words.next().map_or(first == "dotenv:", |file| !among(".env ./.env */.env -*/.env -.env", file))
+}
+
+/// The path of the shell script that a command runs.
+fn script_of(command: &str) -> Option<&str> {
+    let words = command.split(BETWEEN_WORDS).filter(|word| !word.is_empty());
+    let mut words = words.skip_while(|word| among("- do else exec run: sudo then", word));
+    let first = words.next()?;
+    let is_script = first.contains('/') && Utf8Path::new(first).extension() == Some("sh");
+    if among("bash sh", first) {
+        words.next().filter(|word| !word.starts_with('-'))
+    } else {
+        is_script.then_some(first)
+    }
 }
 
 /// The names of the files that a command writes: by a redirection, and by its arguments.

@@ -19,6 +19,8 @@ pub(super) struct Effects<'a> {
     changes: &'a BTreeMap<Utf8PathBuf, Changes>,
     /// The texts, by the nearest folder with Compose files around them.
     by_folder: BTreeMap<&'a Utf8Path, Vec<&'a Utf8Path>>,
+    /// The names of the texts whose commands hacc has read.
+    known: FxHashSet<&'a str>,
     /// For each name, the texts and lines that stop it.
     stopped: BTreeMap<&'a str, Vec<(&'a Utf8Path, usize)>>,
     /// For the name of each service, the folders of the projects that have it.
@@ -43,7 +45,8 @@ impl<'a> Effects<'a> {
                 homes.entry(service.name.masked()).or_default().insert(folder.files[*n].parent());
             }
         }
-        Self { folder, alone, changes: &commands.changes, by_folder, stopped, homes }
+        let known = commands.changes.keys().filter_map(|path| path.file_name()).collect();
+        Self { folder, alone, changes: &commands.changes, by_folder, known, stopped, homes }
     }
 
     /// What commands change in the files `own`; the one that tells most first. `is_default`: hacc or the user has merged them.
@@ -90,7 +93,15 @@ impl<'a> Effects<'a> {
         let mounted = self.mounted(own);
         let mut runners = self.near(all, own, purpose).into_iter().filter(|(_, changes)| changes.is_runner);
         found.extend(runners.find_map(|(source, of)| {
-            let effect = changed(of, of.has_call, is_default).filter(|_| !mounted.contains(source.as_path()))?;
+            // Elsewhere, an absolute path is usually one in an image.
+            let is_start = || uses.iter().any(|used| used.command.source == *source);
+            let is_unread = |path: &String| {
+                !path.rsplit('/').next().is_some_and(|name| self.known.contains(name))
+                    && (!path.starts_with('/') || is_start())
+            };
+            let unread = || of.scripts.iter().any(is_unread).then_some(Effect::Unfollowed);
+            let effect =
+                changed(of, of.has_call, is_default).or_else(unread).filter(|_| !mounted.contains(source.as_path()))?;
             Some(Amendment::at(source, 1, effect))
         }));
         found.extend(self.by_exporter(all, (own, is_default), &variables));

@@ -599,6 +599,18 @@ fn a_start_with_an_overlay_for_development_is_another_deployment() {
 }
 
 #[test]
+fn a_script_that_runs_an_unread_one_is_not_followed() {
+    assert_effects(&[
+        ("up.sh", "./examples/few.sh", UNFOLLOWED),
+        ("up.sh", "sh steps.txt", UNFOLLOWED),
+        ("up.sh", "DC up -d\n/opt/after.sh", UNFOLLOWED),
+        ("up.sh", "DC up -d\n./tests/check.sh", ""),
+        ("up.sh", "DC create\nDC start db\necho DC up -d", "starts only some services"),
+    ]);
+    assert_eq!(amended(&[("compose.yaml", WHOLE), ("up.sh", "./wait.sh"), ("wait.sh", "sleep 5\n")]).0, "");
+}
+
+#[test]
 fn an_excluded_workflow_starts_nothing() {
     let workflow = (".github/workflows/deploy.yml", "- run: docker compose up --scale db=2\n");
     assert_eq!(amended(&[("compose.yaml", WHOLE), workflow]).0, "scales a service");
