@@ -44,6 +44,8 @@ struct Moved {
     /// `ADDRESS:PORT` of the other balancers, separated by blanks; empty if they cannot tell that this one is cut off.
     private_peers: String,
     public_peers: String,
+    /// Where the other balancers answer each other, in the same form.
+    others: String,
 }
 
 #[derive(Serialize)]
@@ -87,14 +89,16 @@ impl<'a> Emitter<'a> {
     }
 
     fn moved(&self, claim: &VrrpClaim, vip: &Vip, floating: &Floating) -> Moved {
-        let (system, mut private, mut public) = (self.system, Vec::new(), Vec::new());
+        let (system, mut private, mut public, mut others) = (self.system, Vec::new(), Vec::new(), Vec::new());
         let units = &system.components[vip.component].units;
-        if let Some(port) = system.witness_port(claim) {
-            // A firewall may admit only one of these on the private side.
-            let ports = [Some(port), peer_port(system, self.derived, claim)];
-            for other in units.iter().filter(|unit| **unit != claim.unit).take(MOST_WITNESSES) {
-                let own = system.lan_addresses(*other).into_iter().take(1);
-                private.extend(own.flat_map(|ip| ports.iter().flatten().map(move |port| format!("{ip}:{port}"))));
+        let (witness_port, peer_port) = (system.witness_port(claim), peer_port(system, self.derived, claim));
+        for other in units.iter().filter(|unit| **unit != claim.unit).take(MOST_WITNESSES) {
+            let own = system.lan_addresses(*other).into_iter().next();
+            let at = |port: Option<i64>| own.zip(port).map(|(ip, port)| format!("{ip}:{port}"));
+            others.extend(at(peer_port));
+            if let Some(port) = witness_port {
+                // A firewall may admit only one of these on the private side.
+                private.extend([witness_port, peer_port].into_iter().filter_map(at));
                 public.extend(system.hosts[system.units[*other].host].public.map(|ip| format!("{}:{port}", ip.value)));
             }
         }
@@ -108,6 +112,7 @@ impl<'a> Emitter<'a> {
             is_alone: units.len() == 1,
             private_peers: private.join(" "),
             public_peers: public.join(" "),
+            others: others.join(" "),
         }
     }
 }
