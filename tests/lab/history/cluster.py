@@ -240,6 +240,14 @@ class Cluster:
         if self.power_cuts:
             disks.operate(verb, *map(self.container, nodes))
 
+    def keep_disks(self, node: str, command: str) -> None:
+        """Before a command of a runbook that removes or creates the node's volume, which is on a disk of the lab."""
+        if command.startswith("docker volume rm "):
+            disks.remove(f"{command.split()[-1]}/")
+        elif self.power_cuts and command.startswith("docker compose up -d "):
+            self.shell(self.hosts[node], command.replace(" -d ", " --no-start "))
+            self.disks("add", node)
+
     def exec(self, node: str, *command: str, stdin: str = "") -> str:
         return run("docker", "exec", "-i", self.container(node), *command, stdin=stdin)
 

@@ -203,6 +203,7 @@ class RabbitMQ(System):
                         self.cluster.wait_healthy(broker)
                         wait_for("the replicas are added", lambda: self.cluster.shell("vm", command))
                     else:
+                        self.cluster.keep_disks(broker, command)
                         self.cluster.shell("vm", command)
                 wait_for(f"{broker} has a replica of the queue", self.is_replicated, 120)
                 return f"{LOST_DISK}: {broker}"
