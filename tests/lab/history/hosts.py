@@ -13,6 +13,7 @@ from .machines import Machine
 from .process import Failure, require, run, wait_for
 from .status import Status, summary
 from .system import System
+from .systems.patroni import Patroni
 
 SITE_PORT = 8080
 APPLICATION = """
@@ -160,6 +161,8 @@ def new_address(system: System, history: History) -> None:
     replicas = [cluster.hosts[server] for server, *_ in history.ranked()[1:]]
     machine = Machine(cluster, "b" if "b" in replicas else replicas[-1])
     old, new, began = cluster.machines[machine.host], f"{cluster.prefix}32", time.monotonic()
+    # Commits wait until Patroni has another synchronous replica.
+    is_awaited = isinstance(system, Patroni) and wait_for("all roles", system.roles)[1] in machine.nodes
     with history.recorded("disconnect", machine.nodes):
         machine.ip("address", "del", f"{old}/24", "dev", "eth0")
         machine.ip("address", "add", f"{new}/24", "dev", "eth0")
@@ -167,6 +170,9 @@ def new_address(system: System, history: History) -> None:
     cluster.edit(f'"{old}"', f'"{new}"')
     with history.recorded("heal", machine.nodes):
         cluster.apply("--timeout=90")
-    check_writes(system, history, began)
+    if is_awaited:
+        history.check_downtime(began, 20)
+    else:
+        check_writes(system, history, began)
     history.check_members()
     Status(history.writer).recovered()

@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 import psycopg2
 from psycopg2.extensions import connection
 
+from .. import network
 from ..cluster import ROOT
 from ..history import History
 from ..pieces import crowd
@@ -246,7 +247,7 @@ class Patroni(Declared):
         require(self.leader() == primary, f"{primary} has lost its role")
 
     def scenario_dead_or_slow(self, history: History) -> None:
-        """A primary that hangs keeps its lease. A dead one loses it early, as does a dead synchronous replica."""
+        """A primary that hangs keeps its lease. A dead one loses it early, and a dead synchronous replica its role."""
         primary = self.leader()
         history.pause(primary)
         time.sleep(12)
@@ -261,6 +262,17 @@ class Patroni(Declared):
             require(f"{pair[dead]} has accepted no connection" in log, f"{pair[dead]} has kept its whole lease")
             history.heal(pair[dead])
             history.recover()
+
+    def scenario_broken_link(self, history: History) -> None:
+        """Only the primary and its synchronous replica lose each other. Both keep their leases."""
+        primary, synchronous, other = wait_for("all roles", self.roles)
+        addresses, began = self.cluster.addresses, time.monotonic()
+        network.block(self.cluster.name, {(addresses[primary], addresses[synchronous])})
+        wait_for(f"{other} is synchronous", lambda: self.query(primary, "SHOW synchronous_standby_names") == [other], 30)
+        history.check_downtime(began, 20)
+        history.cut([])
+        history.recover()
+        require(self.leader() == primary, f"{primary} has lost its role")
 
     def scenario_shared_memory(self, _: History) -> None:
         """A parallel hash join that needs more than Docker's 64 MB."""
