@@ -157,7 +157,7 @@ install_docker() {
 
 # give_image MACHINE IMAGE: a machine reaches no registry and no mirror. So HAProxy and PostgreSQL come with what hacc's Dockerfiles ask for.
 give_image() {
-	local image=$2
+	local image=$2 archive
 	# Docker refuses two builds of one name at once.
 	if [ "${image%:*}" = haproxy ]; then
 		image=hacc-pkg/$2
@@ -171,7 +171,10 @@ give_image() {
 		image=hacc-pkg/$2
 		with_patroni "$2" | flock "$work/build.lock" docker build --quiet -t "$image" - >/dev/null 2>"$work/docker.log" || die "no $image: $(tail "$work/docker.log")"
 	fi
-	docker save "$image" | docker exec -i "$lab-$1" docker load >/dev/null
+	# Saved once, and not piped through `docker exec`, which takes more processor time than the load.
+	archive=$work/image-$(docker image inspect -f "$image {{.RootFS.Layers}} {{json .Config}}" "$image" | cksum | tr ' ' -).tar
+	{ flock 9 && { [ -e "$archive" ] || docker save -o "$archive" "$image"; }; } 9>"$work/build.lock" || die "$image cannot be saved"
+	docker --host "unix:///proc/$(docker inspect -f '{{.State.Pid}}' "$lab-$1")/root/run/docker.sock" load -i "$archive" >/dev/null
 	on "$1" docker tag "$image" "$2"
 	on "$1" sync -f /var/lib/docker
 }
