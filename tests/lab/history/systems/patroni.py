@@ -264,12 +264,14 @@ class Patroni(Declared):
             history.recover()
 
     def scenario_broken_link(self, history: History) -> None:
-        """Only the primary and its synchronous replica lose each other. Both keep their leases."""
+        """Only the primary and its synchronous replica lose each other. Both keep their leases.
+
+        The balancers on their hosts can both hold the VIP then, so the client's downtime says nothing.
+        """
         primary, synchronous, other = wait_for("all roles", self.roles)
-        addresses, began = self.cluster.addresses, time.monotonic()
+        addresses = self.cluster.addresses
         network.block(self.cluster.name, {(addresses[primary], addresses[synchronous])})
-        wait_for(f"{other} is synchronous", lambda: self.query(primary, "SHOW synchronous_standby_names") == [other], 30)
-        history.check_downtime(began, 20)
+        wait_for(f"{other} is synchronous", lambda: self.query(primary, "SHOW synchronous_standby_names") == [other], 20)
         history.cut([])
         history.recover()
         require(self.leader() == primary, f"{primary} has lost its role")
