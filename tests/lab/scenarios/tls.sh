@@ -42,7 +42,7 @@ renew() {
 	local container
 	cp "${topology%/*}/renewed.pem" "${topology%/*}/mq.pem"
 	cp "${topology%/*}/renewed.key" "${topology%/*}/mq.key"
-	build_tree
+	build_tree || die "$(cat "$work/build.log")"
 	for container in $(containers broker); do
 		docker exec "$container" /etc/hacc/start files
 		docker exec "$container" rabbitmqctl eval 'ssl:clear_pem_cache().' >/dev/null
